@@ -80,8 +80,9 @@ func tokenize(sql string) []token {
 }
 
 func wordByte(c byte) bool {
-	return c == '_' || c == '$' || c >= 0x80 ||
-		c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
+	isDigit := c >= '0' && c <= '9'
+	isLetter := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
+	return c == '_' || c == '$' || c >= 0x80 || isDigit || isLetter
 }
 
 // quoted reads a token that starts with the quote q, in which a doubled q stands for itself. n is

@@ -144,7 +144,8 @@ func (v *Values) Endpoint(key, secureKey string) string {
 		text = scheme + text
 	}
 	u, err := url.Parse(text)
-	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" || u.User != nil {
+	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
+	if !isHTTP || u.Host == "" || u.User != nil {
 		v.Fail(key, "expected a host or an http or https address, got %q", Redact(v.String(key)))
 		return ""
 	}

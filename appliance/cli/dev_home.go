@@ -52,7 +52,9 @@ func (r devRequest) prepare(ctx context.Context, t *terminal) (nodes []devNode, 
 		if err != nil {
 			return nil, err
 		}
-		if i == 0 && (r.port != 0 && r.port != cfg.Network.Port || r.httpPort != 0 && r.httpPort != cfg.HTTP.Port) {
+		otherPort := r.port != 0 && r.port != cfg.Network.Port
+		otherHTTPPort := r.httpPort != 0 && r.httpPort != cfg.HTTP.Port
+		if i == 0 && (otherPort || otherHTTPPort) {
 			return nil, coded{exitUsage, fmt.Errorf("the cluster in %s keeps its ports, %d and %d: omit --port and --http-port, or choose another --dir",
 				r.dir, cfg.Network.Port, cfg.HTTP.Port)}
 		}

@@ -20,7 +20,10 @@ func backfillCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comma
 	var resume, cancel bool
 	c := namedCommand("backfill", "Run a saved job for each of its starts in a range of dates", func(ctx context.Context, name string) error {
 		begins := r.From+r.To != "" || r.DryRun || len(variables) > 0
-		if resume && cancel || begins && (resume || cancel || r.From == "" || r.To == "") {
+		lacksRange := r.From == "" || r.To == ""
+		conflicts := resume && cancel
+		cannotBegin := resume || cancel || lacksRange
+		if conflicts || begins && cannotBegin {
 			return coded{exitUsage, errors.New("backfill expects --from and --to, or --resume, or --cancel")}
 		}
 		if begins {

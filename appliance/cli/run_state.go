@@ -21,7 +21,7 @@ func runState(t *terminal, r runRequest) (dir string, temporary *temporaryState,
 	switch {
 	case err == nil:
 		return dir, nil, nil
-	case chosen || r.restore != "" || dir != "" && !errors.Is(err, fs.ErrPermission) && !errors.Is(err, syscall.EROFS) && !errors.Is(err, syscall.ENOTDIR) && !errors.Is(err, fs.ErrNotExist):
+	case chosen || r.restore != "" || dir != "" && !isUnwritable(err):
 		return "", nil, fmt.Errorf("create the state directory: %w; set SEIKAN_STATE_DIR to a writable one", err)
 	}
 	if dir, err = os.MkdirTemp("", "seikan-state-"); err != nil {
@@ -44,4 +44,9 @@ func (s *temporaryState) remove() {
 	if s != nil && !s.keep {
 		_ = os.RemoveAll(s.dir) // below the temporary directory, which the system empties
 	}
+}
+
+func isUnwritable(err error) bool {
+	return errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS) ||
+		errors.Is(err, syscall.ENOTDIR) || errors.Is(err, fs.ErrNotExist)
 }

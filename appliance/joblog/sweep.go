@@ -43,7 +43,8 @@ func logsToDrop(files []keptLog, cfg config.Logs, now time.Time, expired func(jo
 		idle := f.rolled || f.job != "" && age > idleFile
 		old := cfg.MaxAge > 0 && age > cfg.MaxAge
 		large := cfg.MaxTotal > 0 && all > cfg.MaxTotal
-		if !idle || !old && !large && (f.job == "" || !expired(f.job)) {
+		withinLimits := !old && !large
+		if !idle || withinLimits && (f.job == "" || !expired(f.job)) {
 			continue
 		}
 		out = append(out, f.name)
@@ -82,7 +83,10 @@ func (l *Logs) sweep(expired func(job string) bool) (n int, err error) {
 	for _, e := range entries {
 		m := logName.FindStringSubmatch(e.Name())
 		info, err := e.Info()
-		if m == nil || err != nil || !info.Mode().IsRegular() || m[1] == "" && !strings.HasPrefix(e.Name(), current) {
+		if m == nil || err != nil || !info.Mode().IsRegular() {
+			continue
+		}
+		if m[1] == "" && !strings.HasPrefix(e.Name(), current) {
 			continue // not a log, or another process's
 		}
 		files = append(files, keptLog{name: e.Name(), job: m[1], rolled: m[3] != "", bytes: info.Size(), at: info.ModTime()})

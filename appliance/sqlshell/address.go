@@ -33,9 +33,14 @@ func Address(text string) (*url.URL, error) {
 	switch {
 	case err == nil && u.User != nil:
 		return nil, errors.New("an address must not contain a login, which other users of this machine can see: set SEIKAN_TOKEN, or use --token-file")
-	case err != nil || u.Host == "" || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https" || u.RawQuery != "" || u.Fragment != "":
+	case err != nil || !isNodeURL(u):
 		return nil, fmt.Errorf("%q: expected the HTTP address of a node, such as n1:%s or https://n1:%s", given, httpPort, httpPort)
 	}
 	u.Path = strings.TrimSuffix(u.Path, "/")
 	return u, nil
+}
+
+func isNodeURL(u *url.URL) bool {
+	isHTTP := u.Scheme == "http" || u.Scheme == "https"
+	return isHTTP && u.Hostname() != "" && u.RawQuery == "" && u.Fragment == ""
 }

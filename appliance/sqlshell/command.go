@@ -51,7 +51,8 @@ func find(line string) (c *command, arg string) {
 				continue
 			}
 			arg = line[len(name):]
-			if arg == "" || arg[0] == ' ' && (strings.ContainsAny(name[:1], `.\`) || commands[i].args != "" && !strings.Contains(strings.TrimSpace(arg), " ")) {
+			takesWord := commands[i].args != "" && !strings.Contains(strings.TrimSpace(arg), " ")
+			if arg == "" || arg[0] == ' ' && (strings.ContainsAny(name[:1], `.\`) || takesWord) {
 				return &commands[i], strings.TrimSpace(arg)
 			}
 		}

@@ -86,7 +86,11 @@ func (c *Cluster) Healthy() error {
 		voters := 0
 		for _, m := range s.Nodes {
 			n := c.NodeAt(m.Addr)
-			if n == nil || ids[n] != m.ID || !m.Reachable || n.Home.Role != "master" && (m.Heard == 0 || m.Heard > time.Second) {
+			if n == nil || ids[n] != m.ID || !m.Reachable {
+				return fmt.Errorf("node %d sees %+v", asked.Index, m)
+			}
+			isSilent := m.Heard == 0 || m.Heard > time.Second
+			if n.Home.Role != "master" && isSilent {
 				return fmt.Errorf("node %d sees %+v", asked.Index, m)
 			}
 			if m.Voter {

@@ -123,10 +123,10 @@ func (g *guard) mayRead(table, column, db, within string) bool {
 		g.note(table, column)
 		return true
 	}
-	return g.views[strings.ToLower(within)] || // what a view reads
-		column == "" || // no column of it, as in SELECT count(*)
-		db != "main" && db != "temp" && db != "" || // tables of a dialect
-		schemaTables[table] || strings.HasPrefix(table, "pragma_")
+	isReadByView := g.views[strings.ToLower(within)]
+	readsNoColumn := column == "" // as in SELECT count(*)
+	isOfDialect := db != "main" && db != "temp" && db != ""
+	return isReadByView || readsNoColumn || isOfDialect || schemaTables[table] || strings.HasPrefix(table, "pragma_")
 }
 
 func (g *guard) note(view, column string) {

@@ -66,7 +66,9 @@ type schemaReviewer struct {
 func withAcceptedSchemas(ctx context.Context, file *job.File, common plugin.Job, plain *Plan, plainErr error) (*Plan, error) {
 	env, _ := ParseEnv(file.Env) // plainErr has the problems
 	hasMasks := plain != nil && slices.ContainsFunc(plain.Pipelines, (*Pipeline).hasMasks)
-	if env.Streaming || env.SchemaChanges == "" && !hasMasks || plainErr != nil && !retry.IsPermanent(plainErr) {
+	ignoresSchemas := env.SchemaChanges == "" && !hasMasks
+	isTransient := plainErr != nil && !retry.IsPermanent(plainErr)
+	if env.Streaming || ignoresSchemas || isTransient {
 		return plain, plainErr
 	}
 	r := &schemaReviewer{policy: env.SchemaChanges, plain: plain}

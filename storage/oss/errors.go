@@ -93,12 +93,13 @@ func (s *Store) hint(code string, status int, err error) string {
 	case "InvalidArgument":
 		return fmt.Sprintf("check %s %s, %s and %s", keyEndpoint, s.c.Endpoint, keyRegion, keySignature)
 	}
+	lacksCode := status >= 300 && status < 500 && code == ""
 	switch {
 	case errors.Is(err, errNoCredentials):
 		return fmt.Sprintf("set %s and %s, or OSS_ACCESS_KEY_ID and OSS_ACCESS_KEY_SECRET in the environment", keyAccess, keySecret)
 	case status == http.StatusForbidden || status == http.StatusUnauthorized:
 		return fmt.Sprintf("check %s and %s, and that they allow listing, reading, writing and deleting in bucket %s", keyAccess, keySecret, s.c.Bucket)
-	case status >= 300 && status < 500 && code == "" || errors.Is(err, errForeign) || errors.As(err, new(*sdk.DeserializationError)):
+	case lacksCode || errors.Is(err, errForeign) || errors.As(err, new(*sdk.DeserializationError)):
 		return fmt.Sprintf("check that %s %s is an OSS server, and %s (now %v)", keyEndpoint, s.c.Endpoint, keyPathStyle, s.c.PathStyle)
 	}
 	if why := transfer.Unreachable(err); why != "" {

@@ -84,7 +84,7 @@ func Parse(given map[string]string, prefix string) (Config, *storage.Values) {
 	if c.Segments == c.Container {
 		v.Fail(keySegments, "segments need a different container than objects")
 	}
-	if u, err := url.Parse(c.AuthURL); c.AuthURL != "" && (err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" || u.User != nil) {
+	if c.AuthURL != "" && !isHTTPWithoutUser(c.AuthURL) {
 		v.Fail(keyAuthURL, "expected an http or https address without a user (%s, %s), got %q", keyUser, keyKey, storage.Redact(c.AuthURL))
 		return c, v
 	}
@@ -123,4 +123,12 @@ func credentials(v *storage.Values, c *Config) {
 	case c.Version == 1 && (c.Tenant != "" || c.Region != ""):
 		v.Fail(keyVersion, "version 1 supports neither %s nor %s", keyTenant, keyRegion)
 	}
+}
+
+func isHTTPWithoutUser(address string) bool {
+	u, err := url.Parse(address)
+	if err != nil || u.Host == "" || u.User != nil {
+		return false
+	}
+	return u.Scheme == "http" || u.Scheme == "https"
 }

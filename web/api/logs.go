@@ -213,13 +213,13 @@ func mergeLogs(parts []LogPart, s LogSearch) Logs {
 			if s.Back {
 				end = p.Entries[0].AtMS
 			}
-			if limit == nil || s.Back && end > *limit || !s.Back && end < *limit {
+			if limit == nil || comesFirst(end, *limit, s.Back) {
 				limit = &end
 			}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b line) int { return cmp.Compare(a.AtMS, b.AtMS) })
-	known := func(l line) bool { return limit == nil || s.Back && l.AtMS >= *limit || !s.Back && l.AtMS <= *limit }
+	known := func(l line) bool { return limit == nil || !comesFirst(*limit, l.AtMS, s.Back) }
 	kept := slices.DeleteFunc(slices.Clone(all), func(l line) bool { return !known(l) })
 	if n := len(kept); n > s.Limit {
 		if s.Back {
@@ -270,4 +270,12 @@ func mergeLogs(parts []LogPart, s LogSearch) Logs {
 		out.More = false // these are the newest lines, or those before lines that the client has
 	}
 	return out
+}
+
+// comesFirst reports whether a search reaches time a before time b.
+func comesFirst(a, b int64, back bool) bool {
+	if back {
+		return a > b
+	}
+	return a < b
 }

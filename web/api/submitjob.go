@@ -107,7 +107,9 @@ func newerRun(all []*entry, edited *entry, seen int) *entry {
 			continue
 		}
 		// A run has no number in its first seconds. The job itself has a new one after it was restored.
-		if e.job.RunNo > 0 && e.job.RunNo <= seen || e.job.RunNo == 0 && e == edited || e.job.SubmittedMS < edited.job.SubmittedMS {
+		wasSeen := e.job.RunNo > 0 && e.job.RunNo <= seen
+		isEdited := e.job.RunNo == 0 && e == edited
+		if wasSeen || isEdited || e.job.SubmittedMS < edited.job.SubmittedMS {
 			return nil
 		}
 		return e

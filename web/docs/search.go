@@ -144,7 +144,10 @@ func begins(text, word string) int {
 	}
 }
 
-func letter(b byte) bool { return b >= 'a' && b <= 'z' || b >= '0' && b <= '9' || b >= 0x80 }
+func letter(b byte) bool {
+	isDigit := b >= '0' && b <= '9'
+	return (b >= 'a' && b <= 'z') || isDigit || b >= 0x80
+}
 
 // lineWith returns the first line that has one of the words, or the first line at all, without markup.
 func lineWith(text string, words []string) string {

@@ -148,7 +148,9 @@ func (s *Server) create(t *table, text string) error {
 		text, more = strings.CutPrefix(rest, ",")
 	}
 	m := tableSyntax.FindStringSubmatch(text)
-	if m == nil || !s.doris && strings.EqualFold(m[6], "AUTO") || s.doris && strings.EqualFold(m[1], "PRIMARY") {
+	needsDoris := m != nil && !s.doris && strings.EqualFold(m[6], "AUTO")
+	needsStarRocks := m != nil && s.doris && strings.EqualFold(m[1], "PRIMARY")
+	if m == nil || needsDoris || needsStarRocks {
 		return fmt.Errorf("syntax error, or unsupported by the stand-in: %q", text)
 	}
 	t.model = cmp.Or(strings.ToUpper(m[1]), "DUPLICATE")

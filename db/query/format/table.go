@@ -94,7 +94,8 @@ func visible(text string) string {
 
 func hidden(r rune) bool {
 	const joiner, nonJoiner = '\u200D', '\u200C' // parts of emoji and of words
-	return unicode.IsControl(r) || r == '\u2028' || r == '\u2029' || unicode.Is(unicode.Cf, r) && r != joiner && r != nonJoiner
+	isFormatting := unicode.Is(unicode.Cf, r) && r != joiner && r != nonJoiner
+	return unicode.IsControl(r) || r == '\u2028' || r == '\u2029' || isFormatting
 }
 
 // fit cuts columns with text until the table is as wide as the terminal. It reports whether that is possible.

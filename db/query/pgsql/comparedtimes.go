@@ -26,7 +26,9 @@ func normalizeTimes(text string, args []any, now time.Time) string {
 	done, inList := 0, false
 	for i := 0; i < len(tokens); i++ {
 		before := tokens.at(i - 1)
-		inList = inList && !before.is(")") || before.is("(") && tokens.at(i-2).is("in") && tokens.timeColumnEnds(i-3)
+		continuesList := inList && !before.is(")")
+		opensList := before.is("(") && tokens.at(i-2).is("in") && tokens.timeColumnEnds(i-3)
+		inList = continuesList || opensList
 		compared := inList || tokens.followsComparison(i)
 		if t := tokens[i]; compared && (t.kind == tokenParam || t.is(":") || t.is("@")) {
 			normalizeArguments(args)

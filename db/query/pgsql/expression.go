@@ -43,7 +43,10 @@ func (p *parser) power() int {
 		return 0
 	}
 	if n := powers[t.text]; n > 0 {
-		if t.text == "operator" && !p.ahead(1).is("(") || t.text == "at" && !(p.ahead(1).is("time") && p.ahead(2).is("zone")) {
+		if t.text == "operator" && !p.ahead(1).is("(") {
+			return 0
+		}
+		if t.text == "at" && !(p.ahead(1).is("time") && p.ahead(2).is("zone")) {
 			return 0
 		}
 		return n

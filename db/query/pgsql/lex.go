@@ -150,7 +150,8 @@ const maxParams = 65535
 
 func isDigit(c byte) bool { return c >= '0' && c <= '9' }
 func isWord(c byte) bool {
-	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c == '_' || c >= utf8.RuneSelf
+	isLetter := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
+	return isLetter || c == '_' || c >= utf8.RuneSelf
 }
 
 func numberEnd(s string, i int) int {

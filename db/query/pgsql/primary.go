@@ -263,7 +263,9 @@ func (p *parser) window() *node {
 		p.identifier()
 		return p.done(n)
 	}
-	if t := p.now(); t.kind == tokenQuoted || t.kind == tokenWord && !t.is("partition") && !t.is("order") && !t.is("rows") && !t.is("range") && !t.is("groups") {
+	t := p.now()
+	beginsClause := t.is("partition") || t.is("order") || t.is("rows") || t.is("range") || t.is("groups")
+	if t.kind == tokenQuoted || (t.kind == tokenWord && !beginsClause) {
 		p.at++
 	}
 	n.kids = p.clauses("partition", "order")

@@ -208,7 +208,7 @@ next:
 			continue
 		}
 		for unit, value := range map[string]int{"IYYY": year(t), "IW": week(t), "ID": (int(t.Weekday())+6)%7 + 1, "Q": (int(t.Month()) + 2) / 3, "D": int(t.Weekday()) + 1} {
-			if strings.HasPrefix(rest, unit) && (unit != "D" || !strings.HasPrefix(rest, "DD") && !strings.HasPrefix(rest, "DY") && !strings.HasPrefix(rest, "DAY") && !strings.HasPrefix(rest, "Day") && !strings.HasPrefix(rest, "Dy")) {
+			if strings.HasPrefix(rest, unit) && (unit != "D" || !beginsLongerDayPattern(rest)) {
 				fmt.Fprintf(&out, "%0*d", len(unit)/2, value)
 				i += len(unit)
 				continue next
@@ -277,4 +277,14 @@ func numberToChar(n float64, format string) string {
 		return digits
 	}
 	return strings.Repeat(" ", max(0, len(format)+1-len(digits))) + digits
+}
+
+// beginsLongerDayPattern reports whether the D that begins a format is only the first letter of a pattern.
+func beginsLongerDayPattern(format string) bool {
+	for _, pattern := range []string{"DD", "DY", "DAY", "Day", "Dy"} {
+		if strings.HasPrefix(format, pattern) {
+			return true
+		}
+	}
+	return false
 }

@@ -4,7 +4,10 @@ import "strconv"
 
 // byMillis reports whether a comparison can use the column in milliseconds that belongs to a time: it has an index.
 func (w *writer) byMillis(a, b *node) bool {
-	return hasMillis(a) && (constantTime(w, b) || hasMillis(b)) || hasMillis(b) && constantTime(w, a)
+	if hasMillis(a) && (constantTime(w, b) || hasMillis(b)) {
+		return true
+	}
+	return hasMillis(b) && constantTime(w, a)
 }
 
 func hasMillis(n *node) bool {

@@ -133,9 +133,10 @@ func want(nodes []*node, t Type) {
 // common is the type of values that may be any of these.
 func common(nodes []*node) (out Type) {
 	for _, k := range nodes {
+		widens := (out.isInteger() && k.typ.isFloat()) || (out == "int4" && k.typ == "int8")
 		switch {
 		case k.typ == "":
-		case out == "" || out == unknown || out.isInteger() && k.typ.isFloat() || out == "int4" && k.typ == "int8":
+		case out == "" || out == unknown || widens:
 			out = k.typ
 		}
 	}

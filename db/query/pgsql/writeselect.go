@@ -83,7 +83,9 @@ func (w *writer) star(s *selectTree, it item) {
 	first, seen := true, map[string]bool{}
 	for _, r := range s.scope.relations {
 		for _, c := range r.columns {
-			if it.of != "" && r.alias != it.of || it.of == "" && s.scope.joined[c.name] && seen[c.name] {
+			ofOtherRelation := it.of != "" && r.alias != it.of
+			isRepeated := it.of == "" && s.scope.joined[c.name] && seen[c.name]
+			if ofOtherRelation || isRepeated {
 				continue
 			}
 			seen[c.name] = true
@@ -200,7 +202,10 @@ func (w *writer) meant(s *selectTree, n *node) *node {
 		if it.star {
 			return n
 		}
-		if t := w.tokens[n.from]; n.kind == literal && t.kind == tokenNumber && t.text == strconv.Itoa(i+1) || n.kind == name && n.text == "" && it.alias == n.op {
+		t := w.tokens[n.from]
+		byPosition := n.kind == literal && t.kind == tokenNumber && t.text == strconv.Itoa(i+1)
+		byAlias := n.kind == name && n.text == "" && it.alias == n.op
+		if byPosition || byAlias {
 			return it.expr
 		}
 	}

@@ -16,7 +16,8 @@ import (
 func (s *server) chooseKey(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values, c *warehouse.Config) error {
 	const upsertOption = "support_upsert"
 	inheritsKey := c.KeyNames == nil && table.PrimaryKey != nil
-	mayChange := job.Captured && c.KeyNames != nil || inheritsKey && (job.Captured || job.Streaming)
+	capturesByKey := job.Captured && c.KeyNames != nil
+	mayChange := capturesByKey || inheritsKey && (job.Captured || job.Streaming)
 	c.Upsert = bulk.Upserts(job, table.Table(), opts, upsertOption, mayChange)
 	if inheritsKey && (c.Upsert || mayChange && !job.History) {
 		c.KeyNames = table.PrimaryKey.Columns

@@ -55,7 +55,9 @@ func (l *loader) apply(ctx context.Context, load warehouse.Load) error {
 		key = append(key, columns.Columns[c].Name)
 	}
 	// If the rows bring their own version, a later change may have a lower one. Without one, partitions have no order.
-	merges := stored.replaces() && warehouse.SameSet(key, load.Table.Key) && shardsBy(stored.shardingKey, key) && (stored.version == "" && !stored.partitioned || ownsVersion(load))
+	lastWins := stored.version == "" && !stored.partitioned
+	replacesByKey := stored.replaces() && warehouse.SameSet(key, load.Table.Key) && shardsBy(stored.shardingKey, key)
+	merges := replacesByKey && (lastWins || ownsVersion(load))
 	removed, err := load.Select(load.Key, func(_ int, kind record.RowKind) bool { return kind == record.Delete || !merges })
 	defer removed.Release()
 	switch {
@@ -100,7 +102,13 @@ func shardsBy(expression string, columns []string) bool {
 func ownsVersion(load warehouse.Load) bool {
 	name := storageOf(load.Table).version
 	c := load.Table.Find(name)
-	return name != "" && load.Rows[0].Schema.Index(name) < 0 && (c == nil && name == versionColumn || c != nil && strings.HasSuffix(c.Declared, "Int64"))
+	if name == "" || load.Rows[0].Schema.Index(name) >= 0 {
+		return false
+	}
+	if c == nil {
+		return name == versionColumn
+	}
+	return strings.HasSuffix(c.Declared, "Int64")
 }
 
 // nextVersion exceeds all versions in a table. It comes from the server's clock, which all writers share, and is taken before an

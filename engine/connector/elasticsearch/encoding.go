@@ -130,7 +130,8 @@ func (t *target) getsJSONField(c record.Column, e encoding) bool {
 		return false
 	}
 	_, copied, isJSON := t.original(c.Name, e)
-	return isJSON || !copied && (e.objects && c.Content == record.JSON || slices.Contains(e.json, c.Name))
+	isObject := e.objects && c.Content == record.JSON
+	return isJSON || !copied && (isObject || slices.Contains(e.json, c.Name))
 }
 
 func (t *target) fieldOf(c record.Column, e encoding, vector string) (field, error) {

@@ -212,7 +212,8 @@ func (c *client) readDir(dir string, exact bool) ([]file.Info, error) {
 	for _, e := range entries {
 		info := e.Info
 		info.Path = prefix + e.Path
-		if e.Link || !e.Dir && (!trusted || e.ModTime.IsZero() || e.Size == unknownSize) {
+		isIncomplete := !trusted || e.ModTime.IsZero() || e.Size == unknownSize
+		if e.Link || !e.Dir && isIncomplete {
 			if info, err = c.describe(info.Path, exact); errors.Is(err, fs.ErrNotExist) {
 				if e.Link {
 					if err := c.checkDangling(info.Path); err != nil {

@@ -168,7 +168,10 @@ func (s *sink) TargetKey() string {
 func (s *sink) ShareTarget(sinks []plugin.Sink) {
 	s.sharing = len(sinks)
 	for _, shared := range sinks {
-		if other := shared.(*sink); other.replaceAll || s.replaceAll || s.planned != nil && other.planned != nil && s.planned.overlaps(other.planned) {
+		other := shared.(*sink)
+		eitherReplacesAll := other.replaceAll || s.replaceAll
+		bothPlanned := s.planned != nil && other.planned != nil
+		if eitherReplacesAll || bothPlanned && s.planned.overlaps(other.planned) {
 			s.conflicts = s.conflicts || other.replaceAll != s.replaceAll || other.replaceWritten != s.replaceWritten
 		}
 	}

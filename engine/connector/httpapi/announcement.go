@@ -92,7 +92,7 @@ func (e extractor) readAnnouncement(object []byte, depth int, a *announcement) {
 			if next := parseNext(value); next != "" && !isLink(a.next) {
 				a.next, a.nextField = next, name
 			}
-		case depth > 0 && (pagingName.MatchString(name) || e.selects(name) || !hasPath && resultsName.MatchString(name)):
+		case depth > 0 && e.mayAnnounce(name, hasPath):
 			e.readAnnouncement(value, depth-1, a)
 		}
 	})
@@ -188,4 +188,9 @@ func (f pageFields) correct(a announcement, response endpoint.Response, first bo
 		a.link = ""
 	}
 	return a, nil
+}
+
+// mayAnnounce reports whether a member may contain an announcement.
+func (e extractor) mayAnnounce(name string, hasPath bool) bool {
+	return pagingName.MatchString(name) || e.selects(name) || (!hasPath && resultsName.MatchString(name))
 }

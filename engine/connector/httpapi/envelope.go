@@ -112,7 +112,12 @@ func (e extractor) selects(name string) bool {
 // nullMember reports whether the response has null where the rows are expected. Some APIs write an empty list that way, and others a failure.
 func (e extractor) nullMember(body []byte) (found bool) {
 	members(body, func(name string, value []byte) {
-		found = found || value[0] == 'n' && (e.content != nil && strings.Contains(e.content.String(), name) || e.fields != nil && strings.Contains(e.fields[0].elements.String(), name))
+		if found || value[0] != 'n' {
+			return
+		}
+		inContent := e.content != nil && strings.Contains(e.content.String(), name)
+		inFields := e.fields != nil && strings.Contains(e.fields[0].elements.String(), name)
+		found = inContent || inFields
 	})
 	return found
 }

@@ -180,7 +180,13 @@ func (s *sink) Limits(ctx context.Context, task plugin.Task, input *record.Schem
 
 // fits reports whether the binding is valid for the rows of a schema.
 func (b *binding) fits(input *record.Schema) bool {
-	return b != nil && (input == b.input || input.SameRow(b.input) && input.SameZones(b.input) && slices.Equal(schemadiff.Key(input), schemadiff.Key(b.input)))
+	if b == nil {
+		return false
+	}
+	if input == b.input {
+		return true
+	}
+	return input.SameRow(b.input) && input.SameZones(b.input) && slices.Equal(schemadiff.Key(input), schemadiff.Key(b.input))
 }
 
 // arrange returns the columns of a converted batch in the order of the fields.

@@ -247,7 +247,10 @@ func (a *alteration) modify(i int, change *record.SchemaChange, c record.ColumnC
 
 // sameKind reports whether two types differ at most in their size.
 func sameKind(a, b record.Type) bool {
-	return a.Kind.Integer() && b.Kind.Integer() || a.Kind == b.Kind && (a.Elem == nil || sameKind(*a.Elem, *b.Elem))
+	if a.Kind.Integer() && b.Kind.Integer() {
+		return true
+	}
+	return a.Kind == b.Kind && (a.Elem == nil || sameKind(*a.Elem, *b.Elem))
 }
 
 func (a *alteration) await(f ice.NestedField, b backfill) error {

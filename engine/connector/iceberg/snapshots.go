@@ -36,7 +36,8 @@ func parseRange(opts *option.Values, streaming bool) (snapshotRange, error) {
 		if strings.Join(given, " ") != map[string]string{fromID: "start_snapshot_id", fromTime: "start_snapshot_timestamp"}[strategy] {
 			return r, opts.Problem(strategyKey, "", "in a streaming job, FROM_SNAPSHOT_ID needs start_snapshot_id, FROM_SNAPSHOT_TIMESTAMP needs start_snapshot_timestamp, and no other snapshot option applies")
 		}
-	} else if r.startTime != nil || (r.useID != nil || r.useTime != nil) && (len(given) > 1 || r.ref != catalog.MainBranch) {
+	} else if pinned := r.useID != nil || r.useTime != nil; r.startTime != nil ||
+		(pinned && (len(given) > 1 || r.ref != catalog.MainBranch)) {
 		return r, opts.Problem(given[0], "", "a batch job takes use_snapshot_id, use_snapshot_timestamp, or any of ref, start_snapshot_id and end_snapshot_id")
 	}
 	return r, nil

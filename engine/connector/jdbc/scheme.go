@@ -69,7 +69,9 @@ func splitFile(text string) (file, table string) {
 	dir = strings.TrimSuffix(dir, "/")
 	info, err := os.Stat(dir)
 	isFile := slices.Contains([]string{".db", ".sqlite", ".sqlite3", ".db3"}, strings.ToLower(filepath.Ext(table)))
-	if dir == "" || err == nil && info.IsDir() || err != nil && isFile {
+	isInDirectory := err == nil && info.IsDir()
+	isNewFile := err != nil && isFile
+	if dir == "" || isInDirectory || isNewFile {
 		return text, ""
 	}
 	return dir, table

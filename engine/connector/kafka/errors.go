@@ -268,7 +268,9 @@ func tail(text, mark string) string { return text[strings.LastIndex(text, mark)+
 // shellWord quotes a name for a command line if it needs that.
 func shellWord(name string) string {
 	if strings.ContainsFunc(name, func(r rune) bool {
-		return !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("._-:@", r))
+		isLetter := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
+		isDigit := r >= '0' && r <= '9'
+		return !(isLetter || isDigit || strings.ContainsRune("._-:@", r))
 	}) {
 		return "'" + strings.ReplaceAll(name, "'", `'\''`) + "'"
 	}

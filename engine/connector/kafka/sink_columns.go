@@ -85,7 +85,9 @@ func (c *columns) setParts(table *record.Schema, parts *option.Values) (used []i
 				Labeled("one of %s", strings.Join(table.Names(), ", "))
 		}
 		t := table.Columns[*of].Type
-		if !slices.Contains(m.kinds, t.Kind) || t.Kind == record.Map && (t.Key.Kind != record.String || t.Elem.Kind != record.String && t.Elem.Kind != record.Bytes) {
+		isOtherMap := t.Kind == record.Map &&
+			(t.Key.Kind != record.String || (t.Elem.Kind != record.String && t.Elem.Kind != record.Bytes))
+		if !slices.Contains(m.kinds, t.Kind) || isOtherMap {
 			return nil, parts.Problem(m.part, "", "column %q is a %s, which cannot be the %s of a message", name, t, m.part)
 		}
 		used = append(used, *of)

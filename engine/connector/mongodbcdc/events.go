@@ -68,7 +68,10 @@ func (t *translator) translate(change bson.Raw) (err error) {
 	from := pathIn(change, "ns")
 	// If the shard key has changed, the server looks for an updated document under the old one. A move to another shard is a delete and an
 	// insert, in any order.
-	if fields, _ := key.Elements(); len(fields) > 1 && (operation == "update" && !hasDocument || operation == "delete" && inTransaction(change)) {
+	mayHaveMoved := func() bool {
+		return (operation == "update" && !hasDocument) || (operation == "delete" && inTransaction(change))
+	}
+	if fields, _ := key.Elements(); len(fields) > 1 && mayHaveMoved() {
 		if doc, err = t.lookup(from, key.Lookup(document.ID)); err != nil {
 			return err
 		}

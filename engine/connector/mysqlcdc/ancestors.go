@@ -113,7 +113,8 @@ func (l *log) checkAncestor(a mappedAncestor, e *event, how rowEvent, c cursor) 
 	for _, w := range a.watches {
 		deletes := how.kind == cdc.Delete && w.deletes
 		updates := how.kind == cdc.Update && w.columns != nil
-		if deletes || updates && (e.kind == partialUpdateEvent || e.cut || a.mayUpdate(w.columns, how, c)) {
+		isIncomplete := e.kind == partialUpdateEvent || e.cut
+		if deletes || updates && (isIncomplete || a.mayUpdate(w.columns, how, c)) {
 			l.cascaded(w.table)
 		}
 	}

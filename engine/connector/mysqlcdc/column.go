@@ -220,7 +220,8 @@ func (a *alteration) column(c declaration, collation string) column {
 	}
 	out.Default = literal(c.value, out.Column)
 	null := c.value == nil || len(c.value) == 1 && c.value[0].is("NULL")
-	out.derived = !c.generated && !c.autoIncrement && (out.Default != nil || null && !out.NotNull && !c.onUpdate)
+	defaultsToNull := null && !out.NotNull && !c.onUpdate
+	out.derived = !c.generated && !c.autoIncrement && (out.Default != nil || defaultsToNull)
 	return out
 }
 
@@ -229,8 +230,9 @@ var plainNumber = lazyregexp.New(`^-?\d+(?:\.(\d+))?$`)
 // literal returns a default value if the column stores it exactly as it is written, or else nil.
 func literal(t tokens, c record.Column) any {
 	typ, value := typeOf(c), ""
+	takesNumbers := !typ.characters() && !typ.enumerated()
 	switch {
-	case len(t) == 1 && (t[0].kind == text || t[0].kind == number && !typ.characters() && !typ.enumerated()):
+	case len(t) == 1 && (t[0].kind == text || t[0].kind == number && takesNumbers):
 		value = t[0].text
 	case len(t) == 2 && t[0].is("-") && t[1].kind == number && c.Type.Kind.Numeric():
 		value = "-" + t[1].text

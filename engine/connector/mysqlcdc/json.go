@@ -131,7 +131,10 @@ func jsonContainer(dst []byte, kind byte, b []byte, depth int) ([]byte, error) {
 		if c.bad {
 			return dst, errJSON
 		}
-		if !(kind == jsonLiteral || kind == jsonInt16 || kind == jsonUint16 || size == 4 && (kind == jsonInt32 || kind == jsonUint32)) {
+		alwaysInline := kind == jsonLiteral || kind == jsonInt16 || kind == jsonUint16
+		inlineIfLarge := kind == jsonInt32 || kind == jsonUint32
+		isInline := alwaysInline || size == 4 && inlineIfLarge
+		if !isInline {
 			at := int(littleUint(value))
 			if at > len(b) {
 				return dst, errJSON

@@ -92,7 +92,10 @@ func scan(s string, how syntax) (out tokens) {
 
 // numberLength returns the length of the number at a place, or 0. Names may begin with digits, too.
 func numberLength(s string, at int) int {
-	if c := s[at]; c != '.' && (c < '0' || c > '9') || at > 0 && (s[at-1] == '.' || s[at-1] == '`' || s[at-1] == '"' || wordByte(s[at-1])) {
+	if c := s[at]; c != '.' && (c < '0' || c > '9') {
+		return 0
+	}
+	if at > 0 && precedesName(s[at-1]) {
 		return 0
 	}
 	n := len(numeral.FindString(s[at:]))
@@ -103,7 +106,9 @@ func numberLength(s string, at int) int {
 }
 
 func wordByte(c byte) bool {
-	return c == '_' || c == '$' || c >= '0' && c <= '9' || c|0x20 >= 'a' && c|0x20 <= 'z' || c >= utf8.RuneSelf
+	isDigit := c >= '0' && c <= '9'
+	isLetter := c|0x20 >= 'a' && c|0x20 <= 'z'
+	return c == '_' || c == '$' || isDigit || isLetter || c >= utf8.RuneSelf
 }
 
 // after returns the place after the next occurrence of what, or the end.
@@ -245,3 +250,6 @@ func (t tokens) has(words ...string) bool {
 	}
 	return false
 }
+
+// precedesName reports whether digits or a dot after a byte belong to a name.
+func precedesName(c byte) bool { return c == '.' || c == '`' || c == '"' || wordByte(c) }

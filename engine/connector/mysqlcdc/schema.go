@@ -57,7 +57,9 @@ func (db *database) readable(s *record.Schema, m *tableMap) error {
 	}
 	hashes := len(slices.DeleteFunc(known.Indexes, func(x index) bool { return !x.Hash }))
 	for n := len(m.columns) - 1; db.mariadb && n >= 0 && m.columns[n].kind == typeLongLong; n-- {
-		if m.names == nil && (n < len(s.Columns) || m.hidden == hashes) || m.names != nil && (!hashColumn.MatchString(m.names[n]) || s.Index(m.names[n]) >= 0) {
+		visibleByCount := m.names == nil && (n < len(s.Columns) || m.hidden == hashes)
+		visibleByName := m.names != nil && (!hashColumn.MatchString(m.names[n]) || s.Index(m.names[n]) >= 0)
+		if visibleByCount || visibleByName {
 			break
 		}
 		m.hidden++

@@ -126,7 +126,9 @@ func (db *database) refusal(s slotState) (why, help string) {
 // continues reports whether the job reads a slot from where it is, rather than creating it again. A job that cannot write its claim does not
 // know its own slot from that of an earlier job.
 func (db *database) continues(s slotState) bool {
-	return s.confirmed != "" && (s.owner.job == db.job || db.resumes || db.keepsSlotContent || !db.publication.own || !s.markable && !s.lost)
+	mayBeOwn := s.owner.job == db.job || (!s.markable && !s.lost)
+	takesAnySlot := db.resumes || db.keepsSlotContent || !db.publication.own
+	return s.confirmed != "" && (mayBeOwn || takesAnySlot)
 }
 
 // claim writes the job's line.

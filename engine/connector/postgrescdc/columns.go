@@ -115,8 +115,9 @@ func (d definition) kept(c *change, from int, a *attribute, e *entry) (record.Co
 	if slices.Contains(schemadiff.Key(d.schema), old.Name) { // USING may have given the rows other keys
 		rewrites |= cdc.Removes
 	}
+	changesBase := was.Base != is.Base && !(textual(was.Base) && textual(is.Base))
 	switch {
-	case retyped && (was.Base != is.Base && !(textual(was.Base) && textual(is.Base)) || d.rewritten(e)):
+	case retyped && (changesBase || d.rewritten(e)):
 		c.note(rewrites, fmt.Sprintf("the values of column %s were converted to %s", a.Name, a.typ.Source))
 	case was.Stamp != is.Stamp && was.Stamp != "" && d.rewritten(e):
 		c.note(rewrites, fmt.Sprintf("column %s was altered, and the table rewritten", a.Name))

@@ -255,6 +255,8 @@ func keyAt(sent []relationColumn, byPrimaryKey bool, old, next *record.PrimaryKe
 // leadsFrom reports whether c changes anything.
 func (c *change) leadsFrom(d definition) bool {
 	a, b := c.stored(), d.schema
-	return c.effect != 0 || a.Options[factsKey] != b.Options[factsKey] || !reflect.DeepEqual(a.Columns, b.Columns) ||
-		!reflect.DeepEqual(a.PrimaryKey, b.PrimaryKey) || len(a.Constraints)+len(b.Constraints) > 0 && !reflect.DeepEqual(a.Constraints, b.Constraints)
+	otherConstraints := len(a.Constraints)+len(b.Constraints) > 0 && !reflect.DeepEqual(a.Constraints, b.Constraints)
+	otherKey := !reflect.DeepEqual(a.PrimaryKey, b.PrimaryKey)
+	otherFacts := a.Options[factsKey] != b.Options[factsKey]
+	return c.effect != 0 || otherFacts || !reflect.DeepEqual(a.Columns, b.Columns) || otherKey || otherConstraints
 }

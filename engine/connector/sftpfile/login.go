@@ -199,7 +199,10 @@ func (l *login) explain(err error) error {
 
 // lost reports whether a connection is gone, or could not be made now.
 func lost(err error) bool {
-	return errors.Is(err, sftp.ErrSSHFxConnectionLost) || errors.Is(err, sftp.ErrSSHFxNoConnection) || session.Lost(err) ||
-		errors.As(err, new(conf.Diagnostic)) && errors.Is(err, io.EOF) || // the server ended the connection during the login
-		err != nil && strings.Contains(err.Error(), "failed to send packet") // of this library
+	if errors.Is(err, sftp.ErrSSHFxConnectionLost) || errors.Is(err, sftp.ErrSSHFxNoConnection) || session.Lost(err) {
+		return true
+	}
+	endedDuringLogin := errors.As(err, new(conf.Diagnostic)) && errors.Is(err, io.EOF)
+	cannotSend := err != nil && strings.Contains(err.Error(), "failed to send packet") // of this library
+	return endedDuringLogin || cannotSend
 }

@@ -17,7 +17,8 @@ type debeziumEvent struct {
 
 // envelope reports whether the message is an event, not just a row.
 func (e *debeziumEvent) envelope() bool {
-	return e.op != nil && (e.before != nil || e.after != nil || len(e.source) > 0 && e.source[0] == '{')
+	hasSource := len(e.source) > 0 && e.source[0] == '{'
+	return e.op != nil && (e.before != nil || e.after != nil || hasSource)
 }
 
 // read finds the parts of an event.
@@ -70,8 +71,11 @@ func (e *debeziumEvent) read(payload []byte) error {
 	}
 	heartbeat := time && members == 1
 	hasSource := len(e.source) > 0 && e.source[0] == '{'
-	e.ddl = e.op == nil && ddl && (tables || database && hasSource) // early versions have no tableChanges
-	e.control = e.ddl || e.op == nil && (heartbeat || status && transaction) || e.envelope() && string(e.op) == `"m"`
+	namesObjects := tables || (database && hasSource) // early versions have no tableChanges
+	e.ddl = e.op == nil && ddl && namesObjects
+	isMarker := e.op == nil && (heartbeat || status && transaction)
+	isLogicalMessage := e.envelope() && string(e.op) == `"m"`
+	e.control = e.ddl || isMarker || isLogicalMessage
 	if hasSource && (e.ddl || e.envelope()) {
 		return e.readSource()
 	}

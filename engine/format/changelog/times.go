@@ -33,7 +33,11 @@ func formOf(n int64, k record.Kind) form {
 	}
 	unit := int64(millis)
 	for ; unit < nanos; unit *= 1e3 {
-		if s := n / unit; s > -1e10 && s < 1e10 || s >= lastDay && s < lastDay+day || s >= firstDay && s < firstDay+day {
+		s := n / unit
+		isUsual := s > -1e10 && s < 1e10
+		onLastDay := s >= lastDay && s < lastDay+day
+		onFirstDay := s >= firstDay && s < firstDay+day
+		if isUsual || onLastDay || onFirstDay {
 			break
 		}
 	}

@@ -127,7 +127,9 @@ func delimiter(opts *option.Values, quote byte, end []byte) ([]byte, error) {
 	if literal, ok := delimited.Unescape(given); ok && strings.HasPrefix(given, `\`) {
 		given = literal
 	}
-	if quote != 0 && strings.IndexByte(given, quote) >= 0 || end == nil && strings.ContainsAny(given, "\r\n") || end != nil && strings.Contains(given, string(end)) {
+	hasQuote := quote != 0 && strings.IndexByte(given, quote) >= 0
+	hasRowEnd := end == nil && strings.ContainsAny(given, "\r\n") || end != nil && strings.Contains(given, string(end))
+	if hasQuote || hasRowEnd {
 		return nil, opts.Problem(delimited.FieldDelimiter.Key, "a string without quotes and line breaks", "%q cannot separate fields of csv", given)
 	}
 	return []byte(given), nil

@@ -50,7 +50,10 @@ func (q *quoting) unwritable(b *record.Batch, o textvalue.Options) map[int]error
 	var buf []byte
 	for i, c := range b.Schema.Columns {
 		col := b.Data.Column(i)
-		if texts, ok := col.(*array.String); ok && !q.cut(texts.ValueBytes()) || c.Type.Kind.Numeric() || c.Type.Kind.Temporal() || c.Type.Kind == record.Boolean || c.Type.Kind == record.Null {
+		texts, ok := col.(*array.String)
+		isSafeText := ok && !q.cut(texts.ValueBytes())
+		isSafeKind := c.Type.Kind.Numeric() || c.Type.Kind.Temporal() || c.Type.Kind == record.Boolean || c.Type.Kind == record.Null
+		if isSafeText || isSafeKind {
 			continue
 		}
 		print := unquoted(c.Type, o, col)

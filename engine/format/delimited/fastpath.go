@@ -78,7 +78,10 @@ func shortNumber(data []byte, at, n uint32) (v int64, places int) {
 			}
 		}
 	}
-	if point == 0 || point == n-1 || data[at] == '0' && point > 1 || sign < 0 && v == 0 {
+	if point == 0 || point == n-1 {
+		return 0, -1
+	}
+	if (data[at] == '0' && point > 1) || (sign < 0 && v == 0) { // a leading zero, or minus zero
 		return 0, -1
 	}
 	return sign * v, max(int(n-point)-1, 0)
@@ -134,7 +137,10 @@ func usualDoubles(r *Rules, s textvalue.Strictness) usualCells[float64] {
 	return func(out []float64, cells []Cell, data []byte) int {
 		for i, cell := range cells {
 			v, places := shortNumber(data, cell.From, cell.N&mask)
-			if places < 0 || v >= 1e15 || v <= -1e15 || unpadded && places > 1 && v%10 == 0 {
+			if places < 0 || v >= 1e15 || v <= -1e15 {
+				return i
+			}
+			if unpadded && places > 1 && v%10 == 0 {
 				return i
 			}
 			out[i] = float64(v) / powersOfTen[places] // both are exact, so the result is correctly rounded
@@ -204,7 +210,13 @@ func usualTimestamps(t record.Type) usualCells[int64] {
 			hour := pairs & 0xff
 			minute := pairs >> 24 & 0xff
 			second := pairs >> 48 & 0xff
-			if !ok || s[10] != ' ' && s[10] != 'T' || w&colons != 0 || !allDigits(w) || hour > 23 || minute > 59 || second > 59 || zone > 0 && s[n] != 'Z' {
+			if !ok || (s[10] != ' ' && s[10] != 'T') {
+				return i
+			}
+			if w&colons != 0 || !allDigits(w) || hour > 23 || minute > 59 || second > 59 {
+				return i
+			}
+			if zone > 0 && s[n] != 'Z' {
 				return i
 			}
 			out[i] = (int64(days)*86400 + int64(hour*3600+minute*60+second)) * 1e6

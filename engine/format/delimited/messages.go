@@ -187,7 +187,11 @@ func (d *MessageDecoder) reject(i, row int, err error) {
 func (d *MessageDecoder) reason(i int) error {
 	f := d.failed[i]
 	first, found := slices.BinarySearch(d.of, int32(i))
-	if f.row < 0 || !found || f.row == first && (first+1 == len(d.of) || int(d.of[first+1]) != i) {
+	if f.row < 0 || !found {
+		return f.err
+	}
+	hasOneRow := first+1 == len(d.of) || int(d.of[first+1]) != i
+	if f.row == first && hasOneRow {
 		return f.err
 	}
 	return advice.Errorf("row %d: %w", f.row-first+1, f.err)

@@ -343,7 +343,8 @@ func character(entity []byte) rune {
 		number, base = hex, 16
 	}
 	n, err := strconv.ParseUint(string(number), base, 21)
-	if !ok || err != nil || !utf8.ValidRune(rune(n)) || n < ' ' && n != '\t' && n != '\n' && n != '\r' {
+	isControl := n < ' ' && n != '\t' && n != '\n' && n != '\r'
+	if !ok || err != nil || !utf8.ValidRune(rune(n)) || isControl {
 		return -1
 	}
 	return rune(n)

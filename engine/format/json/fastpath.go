@@ -40,8 +40,10 @@ func usualRow(keys []usualKey, data []byte, i, end int, g *delimited.Grid) int {
 	}
 	for c := range keys {
 		k, head := &keys[c], data[i:i+16]
-		if le.Uint64(head)&k.mask[0] != k.head[0] || le.Uint64(head[8:])&k.mask[1] != k.head[1] ||
-			len(k.text) > 16 && (end-i < len(k.text) || string(data[i:i+len(k.text)]) != k.text) {
+		if le.Uint64(head)&k.mask[0] != k.head[0] || le.Uint64(head[8:])&k.mask[1] != k.head[1] {
+			return 0
+		}
+		if len(k.text) > 16 && (end-i < len(k.text) || string(data[i:i+len(k.text)]) != k.text) {
 			return 0
 		}
 		i += len(k.text)

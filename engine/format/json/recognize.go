@@ -104,7 +104,9 @@ func findRowField(h delimited.Head, i int) (field string) {
 		inner, rows, _ := firstRows(h.Text, at+1)
 		empty := bytes.HasPrefix(h.Text[textvalue.SkipSpace(h.Text, at+1):], []byte("]"))
 		tree := err == nil && slices.ContainsFunc(inner, func(name string) bool { return slices.Contains(outer, name) })
-		if rows > most && (rows > 1 && !tree || (rows > 0 || empty) && slices.Contains(envelopes, strings.ToLower(name))) {
+		isTable := rows > 1 && !tree
+		isEnvelope := (rows > 0 || empty) && slices.Contains(envelopes, strings.ToLower(name))
+		if rows > most && (isTable || isEnvelope) {
 			field, most = name, rows
 		}
 	})

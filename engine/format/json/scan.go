@@ -159,7 +159,7 @@ func (s *rowScanner) members(data []byte, i int, g *delimited.Grid) (int, error)
 		if err != nil {
 			return behind, err
 		}
-		if s.strict() && (column < 0 && s.observed == nil || column >= 0 && s.exact[column] == s.object) {
+		if s.strict() && s.losesMember(column) {
 			end, _ := textvalue.ScanString(data, at) // key has checked it
 			g.Fail(g.Rows, "", textvalue.UnknownField(string(data[at+1:end-1]), column >= 0))
 		}
@@ -296,4 +296,12 @@ func extended(data []byte, i int, cell delimited.Cell) delimited.Cell {
 		}
 	}
 	return cell
+}
+
+// losesMember reports whether a member has no column, or one that its object has already filled.
+func (s *rowScanner) losesMember(column int) bool {
+	if column < 0 {
+		return s.observed == nil
+	}
+	return s.exact[column] == s.object
 }

@@ -156,8 +156,9 @@ func (s *section) classify() {
 		s.tokens = split(pattern)[0].tokens
 	}
 	digit := has("0#?")
+	digitsAreFraction := digit > 0 && has("sShH") >= 0 && has("sShH") < digit && s.tokens[digit-1].kind == '.'
 	switch {
-	case has("ymdhsebaHIS") >= 0 && (digit < 0 || digit > 0 && has("sShH") >= 0 && has("sShH") < digit && s.tokens[digit-1].kind == '.'):
+	case has("ymdhsebaHIS") >= 0 && (digit < 0 || digitsAreFraction):
 		s.kind = date
 		s.moment()
 		return

@@ -79,5 +79,7 @@ func hasNanos(t record.Type) bool {
 			return true
 		}
 	}
-	return t.Nanos() || t.Key != nil && hasNanos(*t.Key) || t.Elem != nil && hasNanos(*t.Elem)
+	inKey := t.Key != nil && hasNanos(*t.Key)
+	inElement := t.Elem != nil && hasNanos(*t.Elem)
+	return t.Nanos() || inKey || inElement
 }

@@ -20,7 +20,10 @@ func deltaByteArrays(src []byte, width, most int) ([]byte, error) {
 	}
 	var out []byte
 	for i, n := range shared {
-		if n < 0 || own[i] < 0 || n+own[i] != int64(width) || own[i] > int64(len(src)) || i == 0 && n > 0 {
+		if n < 0 || own[i] < 0 || n+own[i] != int64(width) || own[i] > int64(len(src)) {
+			return nil, errDelta
+		}
+		if i == 0 && n > 0 {
 			return nil, errDelta
 		}
 		last := max(0, len(out)-width)

@@ -344,7 +344,8 @@ func (s *scanner) characters(text []byte) {
 	}
 	r := s.open[n-1]
 	column := r.in
-	if len(s.path) == r.depth && s.own >= 0 && (r.cells[s.own].borrowed || !r.cells[s.own].given && !textvalue.Blank(text)) {
+	isOwnText := len(s.path) == r.depth && s.own >= 0
+	if isOwnText && (r.cells[s.own].borrowed || !r.cells[s.own].given && !textvalue.Blank(text)) {
 		column = s.own
 		r.cells[column].given, r.cells[column].borrowed = true, true
 		s.names.Occurs(column)

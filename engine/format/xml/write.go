@@ -135,7 +135,9 @@ func escape(dst, text []byte) ([]byte, error) {
 
 // isChar implements the production Char of XML 1.0.
 func isChar(r rune) bool {
-	return r == '\t' || r == '\n' || r == '\r' || r >= 0x20 && r <= 0xD7FF || r >= 0xE000 && r <= 0xFFFD || r >= 0x10000
+	isSpace := r == '\t' || r == '\n' || r == '\r'
+	inBasicPlane := r >= 0x20 && r <= 0xD7FF || r >= 0xE000 && r <= 0xFFFD
+	return isSpace || inBasicPlane || r >= 0x10000
 }
 
 // isName reports whether name is an XML name without a colon, the production NCName.

@@ -39,5 +39,9 @@ func Decode(text []byte) []byte {
 // Invisible reports whether r takes no space and has no meaning in a configuration, such as a zero-width space that was
 // copied from a web page.
 func Invisible(r rune) bool {
-	return r == 0xad || r > 0x7f && unicode.Is(unicode.Cf, r) && (r == 0x200b || r == 0x200e || r == 0x200f || r >= 0x202a && r <= 0x206f || r == 0xfeff)
+	switch r {
+	case 0xad, 0x200b, 0x200e, 0x200f, 0xfeff:
+		return true
+	}
+	return r >= 0x202a && r <= 0x206f && unicode.Is(unicode.Cf, r)
 }

@@ -133,7 +133,9 @@ func (f *formatter) list(v *Node) {
 // bare reports whether text can be written without quotes. It is stricter than the syntax, for readability.
 func bare(text string) bool {
 	for _, r := range text {
-		if !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("_-./", r)) {
+		isLetter := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
+		isDigit := r >= '0' && r <= '9'
+		if !(isLetter || isDigit || strings.ContainsRune("_-./", r)) {
 			return false
 		}
 	}
@@ -151,8 +153,9 @@ func stringText(v *Node) string {
 	if !v.Quoted && bare(v.Text) && plain(v.Text, Pos{}).scalar == String {
 		return v.Text
 	}
-	if strings.Contains(v.Text, "\n") && !strings.Contains(v.Text, `"""`) && !strings.HasPrefix(v.Text, `"`) && !strings.HasSuffix(v.Text, `"`) &&
-		!strings.ContainsFunc(v.Text, func(r rune) bool { return r < ' ' && r != '\n' && r != '\t' || r == '\ufeff' }) {
+	needsEscape := func(r rune) bool { return r < ' ' && r != '\n' && r != '\t' || r == '\ufeff' }
+	fitsTripleQuotes := !strings.Contains(v.Text, `"""`) && !strings.HasPrefix(v.Text, `"`) && !strings.HasSuffix(v.Text, `"`)
+	if strings.Contains(v.Text, "\n") && fitsTripleQuotes && !strings.ContainsFunc(v.Text, needsEscape) {
 		return `"""` + v.Text + `"""`
 	}
 	return jsonText(v.Text)

@@ -145,7 +145,8 @@ func (s *scanner) since(m mark) Pos {
 }
 
 func blank(r rune) bool {
-	return r != '\n' && (unicode.IsSpace(r) || Invisible(r) || r >= 0x1c && r <= 0x1f)
+	isSeparator := r >= 0x1c && r <= 0x1f
+	return r != '\n' && (unicode.IsSpace(r) || Invisible(r) || isSeparator)
 }
 
 // blanks consumes white space within the line and returns it.
@@ -191,7 +192,8 @@ func (s *scanner) unquoted(key bool) string {
 	}
 	for {
 		r := s.peek()
-		if r == eof || r == '\n' || blank(r) || strings.ContainsRune(reserved, r) || s.has("//") || key && s.has("->") {
+		endsWord := r == eof || r == '\n' || blank(r) || strings.ContainsRune(reserved, r)
+		if endsWord || s.has("//") || key && s.has("->") {
 			return string(s.text[from:s.off])
 		}
 		s.next()

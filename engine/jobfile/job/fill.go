@@ -206,7 +206,9 @@ func (w *filler) lookup(r reference, v *conf.Node, at valueContext) (value strin
 	}
 	value, given := w.opts.Variables[r.name]
 	o := at.option
-	if variableName.MatchString(r.name) && (given || r.hasDefault || o != nil && !o.Replaces(r.name) && !w.isGroup(r.name, at)) {
+	hasValue := given || r.hasDefault
+	needsValue := func() bool { return o != nil && !o.Replaces(r.name) && !w.isGroup(r.name, at) }
+	if variableName.MatchString(r.name) && (hasValue || needsValue()) {
 		w.file.note(Variable{Name: r.name, Default: r.value, HasDefault: r.hasDefault, Set: value != "" || r.hasDefault, Secret: o != nil && o.Secret(at.key)})
 	}
 	switch {

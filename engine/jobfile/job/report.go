@@ -84,8 +84,11 @@ func (w *filler) setByFile(name string) bool {
 // checkTablePart reports ${table_name} and the like where no sink replaces them.
 func (w *filler) checkTablePart(r reference, v *conf.Node, at valueContext) {
 	o := at.option
-	if w.opts.Specs == nil || o == nil || at.section == "sink" && at.top && !o.Excluded || o.Replaces(r.name) ||
-		slices.Contains(o.Placeholders, option.AnyPlaceholder) || w.unset[r.name] {
+	if w.opts.Specs == nil || o == nil {
+		return
+	}
+	isFilledPerTable := at.section == "sink" && at.top && !o.Excluded
+	if isFilledPerTable || o.Replaces(r.name) || slices.Contains(o.Placeholders, option.AnyPlaceholder) || w.unset[r.name] {
 		return
 	}
 	w.unset[r.name] = true
@@ -106,7 +109,8 @@ func (w *filler) reportOpen(v *conf.Node, at valueContext) {
 // directory above.
 func (w *filler) checkEmpty(r reference, before, after string, v *conf.Node, at valueContext) {
 	o := at.option
-	if w.opts.Specs == nil || r.hasDefault || o == nil || !o.Path || before != "" && !strings.HasSuffix(before, "/") || after != "" && after[0] != '/' {
+	sharesSegment := before != "" && !strings.HasSuffix(before, "/") || after != "" && after[0] != '/'
+	if w.opts.Specs == nil || r.hasDefault || o == nil || !o.Path || sharesSegment {
 		return
 	}
 	w.report(conf.Diagnostic{Code: codeUnset, Pos: w.locate(v, "${"+r.name), Warning: at.section != "sink",
@@ -159,6 +163,10 @@ func (w *filler) checkEnds(v *conf.Node, at valueContext) bool {
 	first, _ := utf8.DecodeRuneInString(v.Text)
 	comment := !v.Quoted && w.beforeComment(v.Pos)
 	p := conf.Diagnostic{Code: codeOdd, Pos: v.Pos}
+	isPath := at.option != nil && at.option.Path
+	followsQuote := func() bool {
+		return v.Quoted && strings.HasPrefix(w.from(v.Pos.File, v.Pos.Line, v.Pos.EndCol-2), `";`)
+	}
 	switch o := at.option; {
 	case !v.Quoted && (inQuotes(v.Text) || comment && strings.ContainsRune(quotes, first)):
 		kind := "typographic"
@@ -173,7 +181,7 @@ func (w *filler) checkEnds(v *conf.Node, at valueContext) bool {
 		p.Message = fmt.Sprintf("a comment follows the value of %s without a space", at.key)
 		p.Label = "the value ends here"
 		p.Help = "if # or // belongs to the value, put the value in double quotes; otherwise put a space before it"
-	case strings.HasSuffix(v.Text, ";") && (o != nil && o.Path || v.Quoted && strings.HasPrefix(w.from(v.Pos.File, v.Pos.Line, v.Pos.EndCol-2), `";`)):
+	case strings.HasSuffix(v.Text, ";") && (isPath || followsQuote()):
 		p.Message = fmt.Sprintf("the semicolon becomes part of the value of %s", at.key)
 		p.Help = "remove it: entries end with their line, or with a comma"
 	default:

@@ -75,8 +75,8 @@ func (s *Sealer) Seal(v *conf.Node, sensitive func(plugin, key string) bool) (*c
 			return secret.Mask(text), nil
 		}
 		name := strings.ToLower(e.Key)
-		whole := sensitive(plugin, e.Key) || sensitive(plugin, key) || name != "username" && slices.Contains(shaded, name) ||
-			textHolds(e.Value, plugin, key+".", sensitive)
+		isShaded := name != "username" && slices.Contains(shaded, name)
+		whole := sensitive(plugin, e.Key) || sensitive(plugin, key) || isShaded || textHolds(e.Value, plugin, key+".", sensitive)
 		// A schedule fills in its start in the stored text, which it cannot do in a sealed value.
 		if !whole && (!secret.Contains(text) || refersToStart(text)) {
 			return text, nil

@@ -197,7 +197,8 @@ func (j *sqlJob) connector(s []sqlToken, table *sqlTable, rest []sqlToken) {
 	name := table.name
 	block := &conf.Node{Kind: conf.Object, Pos: name.pos}
 	for len(rest) > 0 && rest[0].kind != ')' {
-		if len(rest) < 4 || rest[0].kind != sqlText || rest[1].kind != '=' || rest[2].kind != sqlText || rest[3].kind != ',' && rest[3].kind != ')' {
+		isPair := len(rest) >= 4 && rest[0].kind == sqlText && rest[1].kind == '=' && rest[2].kind == sqlText
+		if !isPair || (rest[3].kind != ',' && rest[3].kind != ')') {
 			j.unsupported(s, rest[0], "expected 'key'='value' and a comma or )")
 			return
 		}

@@ -16,7 +16,8 @@ const AnyColumn = "column"
 func (o *Option) Replaces(name string) bool {
 	return slices.ContainsFunc(o.Placeholders, func(p string) bool {
 		prefix, numbered := strings.CutSuffix(p, "*")
-		return p == AnyColumn || p == name || numbered && prefix != "" && strings.HasPrefix(name, prefix)
+		matchesPrefix := numbered && prefix != "" && strings.HasPrefix(name, prefix)
+		return p == AnyColumn || p == name || matchesPrefix
 	})
 }
 

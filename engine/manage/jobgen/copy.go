@@ -307,7 +307,8 @@ func (c Copy) formatNotes(s *Inspection) (notes []*advice.Message) {
 // flat reports whether the columns of the target hold single values.
 func (c Copy) flat() bool {
 	k, _ := kindOf(c.To.Path, c.Format)
-	return c.To.hasFiles() && k.flat || c.To.Scheme.Flat || c.Format == "csv" || c.Format == "text"
+	hasFlatFiles := c.To.hasFiles() && k.flat
+	return hasFlatFiles || c.To.Scheme.Flat || c.Format == "csv" || c.Format == "text"
 }
 
 // verbatim returns which values the target writes as text, unless the user has asked for a format.

@@ -94,7 +94,8 @@ func (c Copy) fittingDecimals(ctx context.Context, t table, size int64) []record
 	readsTwice := (traits.Stored || traits.Rereads) && !traits.Unbounded
 	verbatim := strings.HasPrefix(c.From.URL, sqlite)
 	continues := !t.stored.New && c.Choices.hasCursors()
-	if !t.stored.New && !continues || t.stored.NumberDigits == 0 || c.Query != "" || !readsTwice || verbatim {
+	keepsStoredTypes := !t.stored.New && !continues
+	if keepsStoredTypes || t.stored.NumberDigits == 0 || c.Query != "" || !readsTwice || verbatim {
 		return nil
 	}
 	keys := append(c.keys(), t.Key)

@@ -67,7 +67,9 @@ func (c Copy) keptRows(ctx context.Context, t table) (plugin.Rival, bool) {
 	shared := func(columns []string) int { return sharedNames(columns, stored) }
 	best := slices.MaxFunc(rivals, func(a, b plugin.Rival) int { return shared(a.Columns) - shared(b.Columns) })
 	own, other := shared(t.Columns), shared(best.Columns)
-	return best, other > own && own < len(t.Columns) || best.Former && other == own && other == len(stored) && other > 0
+	fitsBetter := other > own && own < len(t.Columns)
+	formerFitsAsWell := best.Former && other == own && other == len(stored) && other > 0
+	return best, fitsBetter || formerFitsAsWell
 }
 
 // storedDelimiter returns, if err is a tie of delimiters, the only one that gives the most columns of the target.

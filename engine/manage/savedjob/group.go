@@ -46,7 +46,8 @@ func (v *Service) applyGroup(ctx context.Context, s *state.SavedJob, old state.S
 		return err
 	}
 	unchanged := s.Group == old.Group && s.After == old.After
-	if s.Group == "" || s.After == "" || unchanged || r.DryRun && r.OrderChecked {
+	isChecked := r.DryRun && r.OrderChecked
+	if s.Group == "" || s.After == "" || unchanged || isChecked {
 		return nil
 	}
 	upstream, err := v.Jobs.OwnedJob(ctx, s.After)

@@ -101,9 +101,9 @@ func (k *Keyed) ShareTarget(sinks []plugin.Sink) {
 
 // overlap reports whether two sinks of a server may write to the same place.
 func overlap(a, b *Facts) bool {
-	return a.Place == b.Place ||
-		a.IsPrefix && strings.HasPrefix(b.Place, a.Place) ||
-		b.IsPrefix && strings.HasPrefix(a.Place, b.Place)
+	aContainsB := a.IsPrefix && strings.HasPrefix(b.Place, a.Place)
+	bContainsA := b.IsPrefix && strings.HasPrefix(a.Place, b.Place)
+	return a.Place == b.Place || aContainsB || bContainsA
 }
 
 // Shared implements plugin.Pruner.

@@ -61,7 +61,9 @@ func projectionBy(from, to *record.Schema, origin func(name string) string) *Pro
 // convertible reports whether each value of one type either is a value of another, or is recognized as not fitting.
 func convertible(from, to record.Type) bool {
 	bothDecimal := from.Kind == record.Decimal && to.Kind == record.Decimal
-	return from.Equal(to) || from.Kind.Integer() && exact(to) || bothDecimal && from.Scale <= to.Scale
+	staysExact := from.Kind.Integer() && exact(to)
+	keepsScale := bothDecimal && from.Scale <= to.Scale
+	return from.Equal(to) || staysExact || keepsScale
 }
 
 // Missing returns the columns of To that get null.

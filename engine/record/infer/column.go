@@ -86,7 +86,11 @@ func (c *Column) Add(text []byte, form textvalue.Form) {
 	if c.excluded == anyKind && c.values >= classified {
 		return
 	}
-	if form == textvalue.Untyped && textvalue.Blank(text) || c.given != nil && c.given.options.IsNull(text) || form == textvalue.Untyped && c.isMarker(text) {
+	isBlank := form == textvalue.Untyped && textvalue.Blank(text)
+	if isBlank || (c.given != nil && c.given.options.IsNull(text)) {
+		return
+	}
+	if form == textvalue.Untyped && c.isMarker(text) {
 		return
 	}
 	c.values++

@@ -80,7 +80,9 @@ func (s *numberStyle) add(n textvalue.Numeral, usual, written []byte) {
 
 // exceeds reports whether a DOUBLE or DECIMAL type cannot hold some of the numbers.
 func (s *numberStyle) exceeds(t record.Type) bool {
-	return t.Kind == record.Double && s.beyondDouble != "" || t.Kind == record.Decimal && (s.plainDigits > t.Precision-t.Scale || s.plainPlaces > t.Scale)
+	exceedsDouble := t.Kind == record.Double && s.beyondDouble != ""
+	exceedsDecimal := t.Kind == record.Decimal && (s.plainDigits > t.Precision-t.Scale || s.plainPlaces > t.Scale)
+	return exceedsDouble || exceedsDecimal
 }
 
 // addNumber returns the notations in which a text is a number.
@@ -131,8 +133,9 @@ func (c *Column) numberType(hint Hint) Type {
 	i, common := c.notation(), ^c.excluded
 	s := &c.numbers[i]
 	ambiguous := func(doubt, remedy *advice.Message) Type { return Type{Type: stringType, Doubt: doubt, Remedy: remedy} }
+	suggestsComma := hint == DecimalComma || hint == NoHint && s.wholes
 	switch {
-	case i == 0 && s.places > 0 && common&decimalComma != 0 && (hint == DecimalComma || hint == NoHint && s.wholes):
+	case i == 0 && s.places > 0 && common&decimalComma != 0 && suggestsComma:
 		return ambiguous(advice.New("the point in %s may separate thousands or the fraction", advice.Value(s.separated)),
 			advice.New("%s or %s", setText("thousands_separator", "."), setText("decimal_separator", ".")))
 	case i == 1 && common&commaGroups != 0:
@@ -159,6 +162,8 @@ func (s *numberStyle) typeOf(typed bool) Type {
 	decimal := Type{Type: record.DecimalOf(max(usualDigits, size), s.places), Irregular: s.varies}
 	fits := size <= maxDigits && !s.exponent
 	padded := s.padded != "" && !typed
+	hasFixedPlaces := !typed && !s.varies && s.places > 1 && s.places <= 6
+	suggestsDecimal := s.places == 0 || padded || s.beyondDouble != "" || hasFixedPlaces
 	switch {
 	case s.places == 0 && !s.exponent && !s.beyondBigInt:
 		return Type{Type: record.Of(record.BigInt)}
@@ -169,7 +174,7 @@ func (s *numberStyle) typeOf(typed bool) Type {
 			text.decimal = &decimal.Type
 		}
 		return text
-	case fits && (s.places == 0 || padded || s.beyondDouble != "" || !typed && !s.varies && s.places > 1 && s.places <= 6):
+	case fits && suggestsDecimal:
 		return decimal
 	case s.beyondDouble != "" || padded || s.places == 0 && !s.exponent:
 		return Type{Type: stringType, Doubt: advice.New("no numeric type holds all of its digits"), Likely: record.Double}

@@ -157,7 +157,9 @@ func appendFloat(dst []byte, f float64, size int) []byte {
 	var exponent [4]byte
 	n := 0
 	for i := e + 1; i < len(dst); i++ {
-		if c := dst[i]; c == '+' || c == '0' && n == 0 || c == '0' && n == 1 && exponent[0] == '-' {
+		c := dst[i]
+		beforeDigits := n == 0 || (n == 1 && exponent[0] == '-')
+		if c == '+' || (c == '0' && beforeDigits) {
 			continue
 		}
 		exponent[n] = dst[i]

@@ -109,7 +109,8 @@ func (n *notation) canonical(regular bool) func(text []byte) []byte {
 			if size == 0 {
 				break
 			}
-			if digits == 0 || digits > 3 || groups > 0 && (digits < 2 || regular && digits < 3) { // 12,34,567 is usual in India
+			isShort := digits < 2 || (regular && digits < 3) // 12,34,567 is usual in India
+			if digits == 0 || digits > 3 || (groups > 0 && isShort) {
 				return nil
 			}
 			i += size - 1

@@ -75,7 +75,9 @@ func (s Strictness) allowsNumber(t *record.Type, text []byte, form Form) bool {
 	case !plain:
 		text = bytes.TrimSpace(text)
 		digits := bytes.TrimLeft(text, "+-")
-		if len(digits) > 1 && digits[0] == '0' && digits[1]-'0' <= 9 || bytes.HasPrefix(text, []byte("+")) && n.Places == 0 && skipDigits(digits, 0) == len(digits) {
+		hasLeadingZero := len(digits) > 1 && digits[0] == '0' && digits[1]-'0' <= 9
+		isIntegerWithPlus := bytes.HasPrefix(text, []byte("+")) && n.Places == 0 && skipDigits(digits, 0) == len(digits)
+		if hasLeadingZero || isIntegerWithPlus {
 			return false
 		}
 	}

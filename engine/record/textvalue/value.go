@@ -148,7 +148,9 @@ func Supports(t record.Type, o Options) error {
 }
 
 func hasNullKey(t record.Type) bool {
-	if t.Key != nil && (t.Key.Kind == record.Null || hasNullKey(*t.Key)) || t.Elem != nil && hasNullKey(*t.Elem) {
+	inKey := t.Key != nil && (t.Key.Kind == record.Null || hasNullKey(*t.Key))
+	inElement := t.Elem != nil && hasNullKey(*t.Elem)
+	if inKey || inElement {
 		return true
 	}
 	return slices.ContainsFunc(t.Fields, func(f record.Field) bool { return hasNullKey(f.Type) })

@@ -116,13 +116,14 @@ func (c *compiler) noCommon(e syntax.Expr, values []*node) error {
 func common(types []record.Type) (record.Type, bool) {
 	var out record.Type
 	for _, t := range types {
+		agreeOnDate := out.Kind == t.Kind || (out.Kind != record.Time && t.Kind != record.Time)
 		switch {
 		case t.Kind == record.Null, out.Equal(t):
 		case out.Kind == record.Null:
 			out = t
 		case out.Kind.Numeric() && t.Kind.Numeric():
 			out = wider(out, t)
-		case out.Kind.Temporal() && t.Kind.Temporal() && (out.Kind == t.Kind || out.Kind != record.Time && t.Kind != record.Time):
+		case out.Kind.Temporal() && t.Kind.Temporal() && agreeOnDate:
 			kind := t.Kind
 			if kind != out.Kind {
 				kind = record.Timestamp

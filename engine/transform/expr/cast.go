@@ -185,7 +185,9 @@ func parseDouble(s string, kind record.Kind) (float64, error) {
 	}
 	x, err := strconv.ParseFloat(t, bits)
 	named := body == "NaN" || body == "Infinity"
-	if err != nil && !errors.Is(err, strconv.ErrRange) || !named && (math.IsNaN(x) || body == "" || body[0]|0x20 == 'i') {
+	isMalformed := err != nil && !errors.Is(err, strconv.ErrRange)
+	isMisspelled := !named && (math.IsNaN(x) || body == "" || body[0]|0x20 == 'i')
+	if isMalformed || isMisspelled {
 		return 0, advice.Errorf("%s is not a number; CAST AS %s needs one", advice.Value(quoted(s)), advice.Plain(kind))
 	}
 	return x, nil

@@ -60,7 +60,9 @@ func (c *compiler) both(e syntax.Expr, and bool, l, r *node) *node {
 		}
 		for i := range out.b {
 			x, y := a.isNull(i), b.isNull(i)
-			if x && (y || b.b[i&b.mask] == and) || y && live[i] && !x {
+			leftMakesNull := x && (y || b.b[i&b.mask] == and)
+			rightMakesNull := !x && y && live[i]
+			if leftMakesNull || rightMakesNull {
 				out.setNull(i, f.n)
 			}
 		}

@@ -12,7 +12,9 @@ const maxResponse = 1 << 20
 // CheckHTTPS returns an error unless an address uses HTTPS, or HTTP on loopback.
 func CheckHTTPS(address string) error {
 	u, err := url.Parse(address)
-	if err != nil || u.Hostname() == "" || u.Scheme != "https" && (u.Scheme != "http" || !Loopback(u.Hostname())) {
+	hasHost := err == nil && u.Hostname() != ""
+	isSecure := hasHost && (u.Scheme == "https" || (u.Scheme == "http" && Loopback(u.Hostname())))
+	if !isSecure {
 		return errors.New("OpenID Connect requires https:// addresses, except on loopback")
 	}
 	return nil

@@ -35,7 +35,8 @@ type LDAPConfig struct {
 // CheckURL returns an error if the URL is not that of a directory, or if passwords would cross the network without TLS.
 func (c LDAPConfig) CheckURL() error {
 	u, err := url.Parse(c.URL)
-	if err != nil || u.Scheme != "ldap" && u.Scheme != "ldaps" || u.Hostname() == "" || u.User != nil || strings.Trim(u.Path, "/") != "" {
+	isLDAP := err == nil && (u.Scheme == "ldap" || u.Scheme == "ldaps")
+	if !isLDAP || u.Hostname() == "" || u.User != nil || strings.Trim(u.Path, "/") != "" {
 		return errors.New("the URL of the directory must be ldaps://HOST[:PORT] or ldap://HOST[:PORT]")
 	}
 	switch {

@@ -118,7 +118,9 @@ func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason
 func (f *follower) awaitChange(table int, now *record.Schema) *endReason {
 	c := f.copier
 	t := f.section.Tables[table]
-	seenBefore := now == nil && c.missing || now != nil && c.awaited != nil && c.awaited.SameRow(now)
+	stillMissing := now == nil && c.missing
+	stillAwaited := now != nil && c.awaited != nil && c.awaited.SameRow(now)
+	seenBefore := stillMissing || stillAwaited
 	c.awaited = now
 	c.missing = now == nil
 	switch {

@@ -24,7 +24,8 @@ type repairs struct {
 // repairIfDue is called between two transactions. It ends the section if a repair begins.
 func (f *follower) repairIfDue() {
 	r := &f.reader.repairs
-	if f.copier.active() || f.endDue || len(f.section.States) == 0 && r.began.IsZero() || !f.reachedUntil() {
+	nothingToRepair := len(f.section.States) == 0 && r.began.IsZero()
+	if f.copier.active() || f.endDue || nothingToRepair || !f.reachedUntil() {
 		return
 	}
 	now := time.Now()

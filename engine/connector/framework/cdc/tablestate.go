@@ -160,7 +160,8 @@ func (in incident) keepsRows(r rules) bool {
 
 // hidesDeletes reports whether rows may leave the table without their deletes reaching the target.
 func (in incident) hidesDeletes(r rules) bool {
-	return in.Failed || in.Differs || in.Effect&Drops != 0 || in.Effect&Removes != 0 && !r.ignoresBulk
+	removesInBulk := in.Effect&Removes != 0 && !r.ignoresBulk
+	return in.Failed || in.Differs || in.Effect&Drops != 0 || removesInBulk
 }
 
 // finished returns the state of a table whose pass has copied all rows.

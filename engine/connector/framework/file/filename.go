@@ -62,7 +62,7 @@ func parseFileName(opts *option.Values, table *record.Schema) ([]dirStep, error)
 		print := textvalue.Printer(typ, textvalue.Options{})
 		if dated {
 			p, err := datepattern.Compile(pattern)
-			if err != nil || !typ.Kind.Temporal() || p.NeedsZone() || p.NeedsDate() && typ.Kind == record.Time || p.NeedsTime() && typ.Kind == record.Date {
+			if err != nil || !canFormat(p, typ.Kind) {
 				return nil, problem("a pattern for a date or time, such as {day:yyyy-MM}", "%q does not match column %q of type %s", pattern, name, typ)
 			}
 			print = textvalue.PatternPrinter(typ, p)
@@ -103,4 +103,11 @@ func (w *writer) named(group string, number int) written {
 			"open files", maxNamed, "file", conceal.Value(name))
 	}
 	return written{Partition: dir, Name: w.sink.naming.numbered(name, number, w.distinct)}
+}
+
+// canFormat reports whether values of a kind have all that a pattern needs.
+func canFormat(p *datepattern.Pattern, kind record.Kind) bool {
+	lacksDate := p.NeedsDate() && kind == record.Time
+	lacksTime := p.NeedsTime() && kind == record.Date
+	return kind.Temporal() && !p.NeedsZone() && !lacksDate && !lacksTime
 }

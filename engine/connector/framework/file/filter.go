@@ -130,9 +130,11 @@ func (f filter) selects(e Info) (bool, error) {
 	if e.ModTime.IsZero() && !cmp.Or(f.start, f.end, f.settled).IsZero() {
 		return false, fmt.Errorf("the server reports no modification time for %s, so files cannot be selected by time: %w", e.Path, fs.ErrInvalid)
 	}
-	if len(f.partitions) > 0 && !slices.ContainsFunc(f.partitions, func(p string) bool { return strings.Contains(e.Path, p) }) ||
-		!strings.HasSuffix(strings.ToLower(e.Path), f.extension) ||
-		!f.start.IsZero() && e.ModTime.Before(f.start) || !f.end.IsZero() && !e.ModTime.Before(f.end) {
+	inPath := func(p string) bool { return strings.Contains(e.Path, p) }
+	otherPartition := len(f.partitions) > 0 && !slices.ContainsFunc(f.partitions, inPath)
+	tooOld := !f.start.IsZero() && e.ModTime.Before(f.start)
+	tooNew := !f.end.IsZero() && !e.ModTime.Before(f.end)
+	if otherPartition || !strings.HasSuffix(strings.ToLower(e.Path), f.extension) || tooOld || tooNew {
 		return false, nil
 	}
 	if f.name == nil {

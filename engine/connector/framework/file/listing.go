@@ -82,8 +82,9 @@ func (f filter) listDirectory(ctx context.Context, sys System, root string, out 
 // hidden reports whether a file or directory is never data: hidden ones, what Spark, Hive and Databricks keep beside
 // the data (_temporary, _SUCCESS, _committed_1), lock files of Office, and files of the desktop.
 func hidden(base string) bool {
-	return strings.HasPrefix(base, ".") || strings.HasPrefix(base, "~$") || strings.HasPrefix(base, "_") && !strings.Contains(base, "=") ||
-		slices.Contains([]string{"Thumbs.db", "desktop.ini", "__MACOSX"}, base)
+	isMarker := strings.HasPrefix(base, "_") && !strings.Contains(base, "=")
+	isOfDesktop := slices.Contains([]string{"Thumbs.db", "desktop.ini", "__MACOSX"}, base)
+	return strings.HasPrefix(base, ".") || strings.HasPrefix(base, "~$") || isMarker || isOfDesktop
 }
 
 // unfinished reports whether a name is one that programs give to files while they upload, copy or download them.

@@ -34,8 +34,10 @@ func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split)
 		return exhaustedReader{}, nil
 	}
 	t, name := s.tables[p.Table], string(p.Path)
-	if len(t.partitions) > 0 && !utf8.ValidString(path.Dir(name)) || t.format.Name() == binaryFormat && !utf8.ValidString(name) ||
-		t.nameColumn != "" && !utf8.ValidString(t.found.nameInColumn(t.root, name)) {
+	badPartition := len(t.partitions) > 0 && !utf8.ValidString(path.Dir(name))
+	badPath := t.format.Name() == binaryFormat && !utf8.ValidString(name)
+	badNameColumn := t.nameColumn != "" && !utf8.ValidString(t.found.nameInColumn(t.root, name))
+	if badPartition || badPath || badNameColumn {
 		return nil, retry.Permanent(advice.Errorf(
 			"the path %q is not UTF-8, so it cannot become a column value; rename it or, for FtpFile, %s",
 			advice.Place(name), advice.Set("control_encoding", "")))

@@ -105,8 +105,9 @@ func (s *sink) chooseDirectories() (err error) {
 		return err
 	}
 	top := strings.Trim(s.dir, "/. ") == ""
+	ownsLocalDirectory := c.NodeBound != "" && (!s.single || replaces)
 	switch {
-	case top && (s.dir == "" || c.NodeBound != "" && (!s.single || replaces)):
+	case top && (s.dir == "" || ownsLocalDirectory):
 		return s.opts.Problem("path", "a directory for these files", "%q cannot be the directory of a table", s.dir)
 	case top && replaces:
 		return s.opts.Problem("path", "a directory for these files", "the save mode would delete everything in %q", s.dir)

@@ -84,7 +84,9 @@ func (p *parser) nestedType(name string, depth int) fit.Column {
 		children = append(children, child)
 		declared = append(declared, label+child.Declared)
 	})
-	if name == "array" && len(children) != 1 || name == "map" && (len(children) != 2 || children[0].Children != nil) {
+	badArray := name == "array" && len(children) != 1
+	badMap := name == "map" && (len(children) != 2 || children[0].Children != nil)
+	if badArray || badMap {
 		p.fail("%s<%s> is not a valid type", name, strings.Join(declared, ","))
 		return fit.Column{}
 	}

@@ -84,7 +84,10 @@ func (d parsing) parser(t record.Type, level int) textvalue.Append {
 }
 
 func (d *Dialect) isNull(k record.Kind, text []byte) bool {
-	return text == nil || string(text) == d.Null || len(text) == 0 && k != record.String && k != record.Bytes && k < record.Array
+	if text == nil || string(text) == d.Null {
+		return true
+	}
+	return len(text) == 0 && k != record.String && k != record.Bytes && k < record.Array
 }
 
 func (d parsing) scalarParser(t record.Type) textvalue.Append {

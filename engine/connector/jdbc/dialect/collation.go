@@ -53,7 +53,9 @@ func (k Collations) Change(old string, c record.Column, key bool) string {
 	if !key && to == from && bothIgnoreCase && !k.has(c.Collation) { // another substitute could break the column's foreign keys
 		return old
 	}
-	if k == nil || old == "" || to == from && chosen != "" || to != from && to == "utf8mb4" {
+	onlyCollationChanges := to == from && chosen != ""
+	becomesUnicode := to != from && to == "utf8mb4"
+	if k == nil || old == "" || onlyCollationChanges || becomesUnicode {
 		return chosen
 	}
 	if to == "" || to == "binary" || includes(from, to) {

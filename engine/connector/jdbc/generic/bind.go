@@ -230,7 +230,10 @@ func (d *database) checkText(
 
 // coarseTime returns a value for SQL Server's datetime or smalldatetime. Only as text does it compare equal to what is stored.
 func coarseTime(v bridge.Value, name string, note report.Reporter) string {
-	if last := v.Nanos / 1e6 % 10; last != 0 && last != 3 && last != 7 || name == "smalldatetime" && v.Number%60 != 0 {
+	last := v.Nanos / 1e6 % 10
+	roundsMillis := last != 0 && last != 3 && last != 7
+	losesSeconds := name == "smalldatetime" && v.Number%60 != 0
+	if roundsMillis || losesSeconds {
 		note(coarseTimes)
 	}
 	return time.Unix(v.Number, int64(v.Nanos)).UTC().Format("2006-01-02T15:04:05.000")

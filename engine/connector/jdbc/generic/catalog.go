@@ -46,7 +46,9 @@ func (d *database) listTables(ctx context.Context, conn *bridge.Conn) (tables []
 			path.Schema = ""
 		}
 		view := strings.HasSuffix(kind, "VIEW")
-		foreign := systemSchema.MatchString(path.Schema) || d.ownTables && path.Schema != "" || strings.HasPrefix(kind, "SYSTEM") || strings.HasPrefix(path.Table, "BIN$")
+		ofOtherOwner := d.ownTables && path.Schema != ""
+		isRecycled := strings.HasPrefix(path.Table, "BIN$")
+		foreign := systemSchema.MatchString(path.Schema) || ofOtherOwner || strings.HasPrefix(kind, "SYSTEM") || isRecycled
 		if !foreign && (view || strings.HasSuffix(kind, "TABLE")) {
 			tables = append(tables, []any{path.Quoted(), view})
 		}

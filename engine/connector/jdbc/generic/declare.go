@@ -39,7 +39,8 @@ func typesFrom(rows [][]string) typeNames {
 					continue
 				}
 				*into = row[name]
-				if withSize && (row[parameters] != "" || atoi(row[maxScale]) == 0 && wanted != typeTimestamp && wanted != typeInstant) {
+				isUnscaled := atoi(row[maxScale]) == 0 && wanted != typeTimestamp && wanted != typeInstant
+				if withSize && (row[parameters] != "" || isUnscaled) {
 					*into = withSizeMark(row[name])
 				}
 				return atoi(row[precision]), atoi(row[maxScale])

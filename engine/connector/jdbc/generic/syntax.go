@@ -70,7 +70,9 @@ func (d *database) Selected(expr string, c record.Column) string {
 }
 
 func (d *database) Sortable(c record.Column) bool {
-	return d.sortsAll || c.Type.Kind != record.String && c.Type.Kind != record.Bytes || c.Length != nil && *c.Length < largeObject
+	hasFixedSize := c.Type.Kind != record.String && c.Type.Kind != record.Bytes
+	isShort := c.Length != nil && *c.Length < largeObject
+	return d.sortsAll || hasFixedSize || isShort
 }
 
 func (d *database) Ascending(expr string, c record.Column, exact bool) string {

@@ -121,7 +121,8 @@ func (p *product) otherRules(t typeNames) []typemap.Rule {
 
 // decimalType returns "" if the database has no decimal with these digits.
 func (p *product) decimalType(t typeNames, precision, scale int) string {
-	if precision <= 0 || precision > t.maxDigits || scale < 0 || scale > precision || scale > 30 && p == mysql {
+	exceedsMySQL := scale > 30 && p == mysql
+	if precision <= 0 || precision > t.maxDigits || scale < 0 || scale > precision || exceedsMySQL {
 		return ""
 	}
 	return sized(t.decimal, fmt.Sprint(precision, ",", scale))

@@ -105,7 +105,8 @@ FROM information_schema.columns WHERE %s ORDER BY ordinal_position`
 		}
 		c.Source = typ.full
 		c.Type, c.Length = typ.typeOf(d.target)
-		info.Defaults = info.Defaults || value.Valid && !(mariadb && value.String == "NULL") || strings.Contains(extra, "auto_increment")
+		hasDefault := value.Valid && !(mariadb && value.String == "NULL")
+		info.Defaults = info.Defaults || hasDefault || strings.Contains(extra, "auto_increment")
 		if value.Valid {
 			c.Default = mysqlDefault(value.String, extra, mariadb, c.Type)
 		}

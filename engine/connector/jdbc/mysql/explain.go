@@ -155,4 +155,7 @@ func mysqlName(text string) (string, int) {
 	return text[1:], len(text)
 }
 
-func beginsWord(c byte) bool { return c == '_' || 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' }
+func beginsWord(c byte) bool {
+	isLetter := ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z')
+	return isLetter || c == '_'
+}

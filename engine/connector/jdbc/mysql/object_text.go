@@ -215,7 +215,8 @@ func (c *objectCatalog) namesDatabase(ts sqltext.Tokens, qualifiers []string) bo
 	for i, t := range ts {
 		isString := t.Text[0] == '\'' || t.Text[0] == '"'
 		switch {
-		case isString && (dynamic && inText.MatchString(t.Name()) || qualifiers != nil && isSource(t.Name())):
+		case isString && dynamic && inText.MatchString(t.Name()),
+			isString && qualifiers != nil && isSource(t.Name()):
 			return true
 		case isSource(t.Name()) && ts.At(i+1).Is(".") && ts.At(i-1).Is("FROM", "JOIN", "INTO", "UPDATE", "TABLE", "CALL"):
 			return true // a table may have the same name

@@ -224,7 +224,7 @@ func (d family) Retype(table string, was, c record.Column, typ string) string {
 		value = "convert_from(" + value + ", 'UTF8')"
 	case from == record.String && to == record.Bytes:
 		value = "convert_to(" + value + ", 'UTF8')"
-	case from == record.String || from != to && !(from.Numeric() && to.Numeric()) && !hasTemporalCast(from, to): // most such types have no cast
+	case from == record.String || lacksCast(from, to):
 		value += "::text"
 	}
 	steps := []string{fmt.Sprintf("%s TYPE %s USING %s::%s", column, typ, value, typ)}
@@ -278,4 +278,10 @@ func (d family) LedgerDDL(table string) string {
   written_rows BIGINT NOT NULL DEFAULT 0,
   PRIMARY KEY (run_id, pipeline, sink, table_name, replica, split_id)
 )`
+}
+
+// lacksCast reports whether most types of two kinds have no cast between them.
+func lacksCast(from, to record.Kind) bool {
+	bothNumeric := from.Numeric() && to.Numeric()
+	return from != to && !bothNumeric && !hasTemporalCast(from, to)
 }

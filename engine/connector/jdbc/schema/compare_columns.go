@@ -230,7 +230,8 @@ var onlyInMariaDB = []string{"uuid", "inet4", "inet6"}
 
 // keepsNativeType reports whether a column is to have the very type of the source.
 func (p *columnPair) keepsNativeType() bool {
-	return p.exact && (p.want.Verbatim && p.want.Sink == "" || p.input < 0) && !slices.Contains(onlyInMariaDB, p.want.Source)
+	isVerbatim := p.want.Verbatim && p.want.Sink == ""
+	return p.exact && (isVerbatim || p.input < 0) && !slices.Contains(onlyInMariaDB, p.want.Source)
 }
 
 func (t *tableComparison) hasOtherNativeType(p *columnPair) bool {

@@ -44,7 +44,9 @@ func (t *tableComparison) compareMembers() {
 	}
 	for _, has := range t.withoutUnwritten(rest) {
 		at := slices.IndexFunc(missing, func(want member) bool {
-			return want.kind == has.kind && (want.primary && has.primary || want.name != "" && want.name == has.name)
+			bothPrimary := want.primary && has.primary
+			sameName := want.name != "" && want.name == has.name
+			return want.kind == has.kind && (bothPrimary || sameName)
 		})
 		if at < 0 {
 			t.extraMember(has, wanted)

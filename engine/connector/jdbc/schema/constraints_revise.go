@@ -58,7 +58,9 @@ func (c *Completion) ReviseAfterAdditions(ctx context.Context) error {
 	}
 	for _, f := range findings {
 		g := explained[f.Table]
-		isReported := g != nil && (f.listing || g.leavesOut(f.about)) || f.design == nil && (f.listing || f.awaited)
+		isExplained := g != nil && (f.listing || g.leavesOut(f.about))
+		awaitsDesign := f.design == nil && (f.listing || f.awaited)
+		isReported := isExplained || awaitsDesign
 		if !f.quiet && !isReported {
 			c.Report(c.Comparison.difference(f))
 		}

@@ -145,7 +145,8 @@ func (c *Comparison) revise(ctx context.Context, chosen func(finding) bool) ([]f
 		tried, changed := map[string]bool{}, false
 		for _, f := range findings {
 			text := f.text()
-			if !f.allowed || text == "" || !chosen(f) || tried[text] || f.quiet && c.applied[text] {
+			isRepeated := tried[text] || f.quiet && c.applied[text]
+			if !f.allowed || text == "" || !chosen(f) || isRepeated {
 				continue
 			}
 			tried[text] = true

@@ -15,8 +15,12 @@ var numberType = lazyregexp.New(`(?i)^(numeric|number|dec|money)`)
 // would be one key. stored is nil if the sink has yet to create the table.
 func (s *sink) numericKeyTests(i int, stored *record.Column, declared string, p fit.Precision) []*narrowColumn {
 	in := s.Input.Columns[i]
-	numeric := p.Kind == record.Decimal && !p.Array || stored != nil && stored.Type.Kind.Numeric() && s.Dialect.Traits().Typed
-	if !numeric || in.Type.Kind != record.String || in.Numeral != nil || in.Verbatim && numberType.MatchString(in.Source) {
+	storedAsNumber := stored != nil && stored.Type.Kind.Numeric() && s.Dialect.Traits().Typed
+	numeric := p.Kind == record.Decimal && !p.Array || storedAsNumber
+	if !numeric || in.Type.Kind != record.String || in.Numeral != nil {
+		return nil
+	}
+	if in.Verbatim && numberType.MatchString(in.Source) {
 		return nil
 	}
 	column := func(test fit.TextTest, allowed bool) *narrowColumn {

@@ -118,7 +118,9 @@ func endsWithEscapePrefix(text string) bool {
 }
 
 func isWordByte(c byte) bool {
-	return c == '_' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
+	isDigit := c >= '0' && c <= '9'
+	isLetter := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
+	return c == '_' || isDigit || isLetter || c >= 0x80
 }
 
 // text returns the statement with the placeholders of the dialect.

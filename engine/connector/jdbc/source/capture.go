@@ -345,5 +345,6 @@ func (c *Capture) Only(ctx context.Context, tables []string, task plugin.Task, s
 
 // knownOrder reports whether package cdc can compare values of a column as the database does.
 func knownOrder(c record.Column) bool {
-	return c.Type.Kind.Integer() || c.Type.Kind == record.Decimal && c.Type.Scale == 0 && c.Type.Precision <= 20 || c.Source == "uuid"
+	isWholeDecimal := c.Type.Kind == record.Decimal && c.Type.Scale == 0 && c.Type.Precision <= 20
+	return c.Type.Kind.Integer() || isWholeDecimal || c.Source == "uuid"
 }

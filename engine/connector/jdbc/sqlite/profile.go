@@ -47,7 +47,8 @@ func (p *profile) add(v driver.Value, accepts func(driver.Value) bool) {
 		}
 	case string:
 		p.texts = true
-		p.distant = p.distant || temporal && p.column.Type.Kind != record.Time && (x < "1678" || x >= "2262")
+		hasDate := temporal && p.column.Type.Kind != record.Time
+		p.distant = p.distant || hasDate && (x < "1678" || x >= "2262")
 	case []byte:
 		p.blobs = true
 	}
@@ -161,8 +162,10 @@ func (p *profile) choose() record.Column {
 		return c
 	}
 	t, found := p.widerType()
-	keepsText := kind.Integer() && t.Kind != record.Double || kind.Temporal() && t.Kind == kind ||
-		kind == record.Decimal && t.Kind == kind && t.Scale == c.Type.Scale
+	staysExact := kind.Integer() && t.Kind != record.Double
+	staysTemporal := kind.Temporal() && t.Kind == kind
+	keepsScale := kind == record.Decimal && t.Kind == kind && t.Scale == c.Type.Scale
+	keepsText := staysExact || staysTemporal || keepsScale
 	if found && (keepsText || !p.key) {
 		c.Type = t
 		c.Length = nil

@@ -27,7 +27,9 @@ func (d files) Used(ctx context.Context, conn *sql.Conn, statement string, write
 	err = dialect.Scan(ctx, conn, d, "EXPLAIN "+statement, func(row []any) {
 		code, _ := row[1].(string)
 		page, _ := row[3].(int64)
-		if path := (record.TablePath{Table: tables[page]}); path.Table != "" && !slices.Contains(out, path) && (code == "OpenWrite" || !write && (code == "OpenRead" || code == "ReopenIdx")) {
+		opensToRead := code == "OpenRead" || code == "ReopenIdx"
+		opens := code == "OpenWrite" || !write && opensToRead
+		if path := (record.TablePath{Table: tables[page]}); path.Table != "" && !slices.Contains(out, path) && opens {
 			out = append(out, path)
 		}
 	})

@@ -42,7 +42,11 @@ func (ts Tokens) mayBeColumn(i int, f Flavor) bool {
 
 // isLowerName reports whether a token is a name as PostgreSQL prints it: in quotes, or in lower case.
 func isLowerName(t Token) bool {
-	return t.Text != "" && (t.Text[0] == '"' || t.Text[0] == '_' || t.Text[0] >= 'a' && t.Text[0] <= 'z')
+	if t.Text == "" {
+		return false
+	}
+	first := t.Text[0]
+	return first == '"' || first == '_' || (first >= 'a' && first <= 'z')
 }
 
 func quoteName(name string, f Flavor) string {

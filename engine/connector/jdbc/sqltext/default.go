@@ -43,6 +43,7 @@ func TranslateDefault(expression string, from, to Flavor, kind record.Kind, typ 
 		value = strings.TrimPrefix(text, "+")
 		isLiteral = numeric.MatchString(strings.TrimPrefix(text, "+"))
 	}
+	isQuotedKind := kind == record.String || kind == record.Date || kind == record.Time || kind == record.Timestamp
 	switch {
 	case text == "null":
 		return "", true
@@ -62,7 +63,7 @@ func TranslateDefault(expression string, from, to Flavor, kind record.Kind, typ 
 		return uuids[to], true
 	case kind == record.Array && isLiteral && value == "{}":
 		value = "[]"
-	case !isLiteral || kind != record.String && kind != record.Date && kind != record.Time && kind != record.Timestamp:
+	case !isLiteral || !isQuotedKind:
 		return "", false
 	}
 	if upper := strings.ToUpper(typ); to == MySQL && (strings.HasSuffix(upper, "TEXT") || upper == "JSON") { // these take only expressions

@@ -60,5 +60,6 @@ func parenthesesMatter(before, open, after Token, inner int) bool {
 	left := precedence(before)
 	isName := before.Text != "" && (before.Name() != before.Text || before.Text[0] >= 'A' && before.Text[0] != '[')
 	isCall := isName && left == 0 && before.End == open.Start && !before.Is("CHECK", "DEFAULT", "AS", "WHERE")
-	return isCall || left > inner || left == inner && inner > strongestLogical || precedence(after) > inner
+	leftBindsFirst := left > inner || left == inner && inner > strongestLogical
+	return isCall || leftBindsFirst || precedence(after) > inner
 }

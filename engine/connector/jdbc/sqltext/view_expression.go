@@ -165,7 +165,8 @@ func (r *reader) comparison() expression {
 	case negated:
 		r.require(false)
 	case r.take("=", "<>", "!=", "<", "<=", ">", ">="):
-		if r.From == PostgreSQL && (operator.Is("=") && r.take("ANY") || operator.Is("<>") && r.take("ALL")) {
+		takesQuantifier := func() bool { return (operator.Is("=") && r.take("ANY")) || (operator.Is("<>") && r.take("ALL")) }
+		if r.From == PostgreSQL && takesQuantifier() {
 			return r.in(left, r.arrayElements(r.group()), operator.Is("<>"))
 		}
 		return r.compare(left, operator.Text, r.sum())
@@ -207,7 +208,8 @@ func (q *query) compare(a expression, operator string, b expression) expression 
 	equality := operator == "=" || operator == "<>" || operator == "!="
 	q.require(alike && (a.class.ordered() || equality && a.class.equatable()))
 	// Without a column, MySQL compares by the session's collation.
-	q.require(a.class != ExactText || q.From != MySQL && q.To != MySQL || a.column || b.column)
+	withoutMySQL := q.From != MySQL && q.To != MySQL
+	q.require(a.class != ExactText || withoutMySQL || a.column || b.column)
 	return truth(a.sql + " " + operator + " " + b.sql)
 }
 

@@ -66,7 +66,10 @@ func toJSON(doc []byte, canonical bool) ([]byte, error) {
 
 func validText(doc []byte) bool {
 	for name, v := range fields(doc) {
-		if v.Type == 0 || !utf8.Valid(name) || v.Type == bsoncore.TypeString && !utf8.Valid(stringOf(v)) || isNested(v) && !validText(v.Data) {
+		if v.Type == 0 || !utf8.Valid(name) {
+			return false
+		}
+		if v.Type == bsoncore.TypeString && !utf8.Valid(stringOf(v)) || isNested(v) && !validText(v.Data) {
 			return false
 		}
 	}

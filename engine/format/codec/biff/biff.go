@@ -51,8 +51,10 @@ type Style struct {
 
 // Start reports whether a file begins like a workbook of this package.
 func Start(b []byte) bool {
-	return bytes.HasPrefix(b, []byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")) || // an OLE2 compound file
-		len(b) >= 4 && b[0] == typeBOF&0xff && bytes.IndexByte([]byte{0, 2, 4, 8}, b[1]) >= 0 && b[2] >= 4 && b[2] <= 16 && b[3] == 0
+	isCompoundFile := bytes.HasPrefix(b, []byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"))
+	beginsWithBOF := len(b) >= 4 && b[0] == typeBOF&0xff && bytes.IndexByte([]byte{0, 2, 4, 8}, b[1]) >= 0 &&
+		b[2] >= 4 && b[2] <= 16 && b[3] == 0
+	return isCompoundFile || beginsWithBOF
 }
 
 // Open reads the list of sheets, the texts and the number formats of a workbook.

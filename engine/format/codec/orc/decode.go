@@ -50,7 +50,9 @@ func (o *opener) decoder(n *node) (decoder, error) {
 	v2 := enc.kind == directV2 || enc.kind == dictionaryV2
 	dict := enc.kind == dictionaryV1 || enc.kind == dictionaryV2
 	// Structs have no data of their own, and some writers give them an invalid encoding.
-	if enc.kind > dictionaryV2 && n.kind != kStruct || dict && n.kind != kString && n.kind != kVarchar && n.kind != kChar {
+	isUnknown := enc.kind > dictionaryV2 && n.kind != kStruct
+	misplacedDictionary := dict && n.kind != kString && n.kind != kVarchar && n.kind != kChar
+	if isUnknown || misplacedDictionary {
 		return nil, fmt.Errorf("%s columns with encoding %d cannot be read", n.kind, enc.kind)
 	}
 	c := core{typ: n.arrow(o.nanos)}

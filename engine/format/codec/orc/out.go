@@ -219,7 +219,8 @@ func (w *intWriter) different(v []int64) {
 		}
 	}
 	direct := code(bits.Len64(all))
-	if n := len(v); n > 2 && hi-lo >= 0 && (up || down && v[1] < v[0]) { // hi-lo is negative if it overflows
+	isMonotonic := len(v) > 2 && (up || (down && v[1] < v[0]))
+	if n := len(v); isMonotonic && hi-lo >= 0 { // hi-lo is negative if it overflows
 		if fixed {
 			w.delta(v[0], v[1]-v[0], nil, 0, n)
 			return

@@ -76,7 +76,8 @@ type chunk struct {
 
 // raw reports whether values are handled as byte strings instead of int64.
 func (n *node) raw() bool {
-	return n.physical == byteArray || n.physical == int96s || n.physical == fixed && (n.precision > 18 || n.precision == 0)
+	exceedsInt64 := n.precision > 18 || n.precision == 0
+	return n.physical == byteArray || n.physical == int96s || n.physical == fixed && exceedsInt64
 }
 
 // begin starts a chunk.

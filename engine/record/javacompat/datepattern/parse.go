@@ -103,7 +103,8 @@ func parseItems(items []item, s string, at int, f *fields) (int, error) {
 func (it *item) number(s string, at int, f *fields) (int, error) {
 	start, sign := at, byte(0)
 	year := it.max == 19 && (it.letter == 'u' || it.letter == 'y' || it.letter == 'Y')
-	if year && at < len(s) && (s[at] == '-' || s[at] == '+' && it.count >= 4) {
+	mayHaveSign := year && at < len(s)
+	if mayHaveSign && (s[at] == '-' || s[at] == '+' && it.count >= 4) {
 		sign = s[at]
 		at++
 	}

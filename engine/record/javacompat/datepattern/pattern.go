@@ -178,7 +178,9 @@ func (c *compiler) letter(b byte) (item, error) {
 	case 'a':
 		maxCount = 1
 	}
-	if it.count > maxCount || b == 'V' && it.count != 2 || b == 'O' && it.count != 1 && it.count != 4 {
+	badZoneID := b == 'V' && it.count != 2
+	badOffset := b == 'O' && it.count != 1 && it.count != 4
+	if it.count > maxCount || badZoneID || badOffset {
 		return it, fmt.Errorf("pattern letter %q is repeated %d times at position %d, which is not a valid count (at most %d)", b, it.count, start+1, maxCount)
 	}
 	it.min, it.max = it.digits()

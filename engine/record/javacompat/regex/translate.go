@@ -182,7 +182,8 @@ func (t *translator) quantifier(exact int, repeatable bool) error {
 		lo, hi, ranged := strings.Cut(t.src[start+1:t.at-1], ",")
 		n, err1 := strconv.Atoi(lo)
 		m, err2 := strconv.Atoi(hi)
-		if err1 != nil || ranged && hi != "" && (err2 != nil || m < n) || n > 1<<20 || m > 1<<20 {
+		badMaximum := ranged && hi != "" && (err2 != nil || m < n)
+		if err1 != nil || badMaximum || n > 1<<20 || m > 1<<20 {
 			return t.fail(start, "illegal repetition range")
 		}
 	default:

@@ -259,7 +259,9 @@ func randomAccess(p testDir) {
 			got := make([]byte, length)
 			n, err := f.ReadAt(got, int64(from))
 			want := content[from:min(from+length, len(content))]
-			if short := len(want) < length; !bytes.Equal(got[:n], want) || short && err != io.EOF || !short && err != nil && err != io.EOF {
+			short := len(want) < length
+			endsProperly := err == io.EOF || (err == nil && !short)
+			if !bytes.Equal(got[:n], want) || !endsProperly {
 				return fmt.Errorf("%d bytes from %d: %d, %w", length, from, n, err)
 			}
 			return nil

@@ -146,7 +146,8 @@ func (l *line) last() *part { return l.parts[len(l.parts)-1] }
 func (r *ranges) find(off int64) (*line, int) {
 	for n, l := range slices.Backward(r.lines) {
 		last := l.last()
-		if off < l.parts[0].from || off > last.to || off == last.to && (last.short() || off == l.announced.To) {
+		isOutside := off < l.parts[0].from || off > last.to
+		if isOutside || off == last.to && (last.short() || off == l.announced.To) {
 			continue
 		}
 		r.lines = append(slices.Delete(r.lines, n, n+1), l)

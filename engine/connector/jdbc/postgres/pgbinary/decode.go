@@ -40,7 +40,8 @@ func (c Column) binary() bool {
 
 // Text reports whether the server sends a value as its text, in the format that Formats asks for.
 func (c Column) Text() bool {
-	return !c.binary() || c.Type.Kind == record.String && c.OID != uuidOID && c.OID != jsonbOID && c.OID != charOID
+	isPlainString := c.Type.Kind == record.String && c.OID != uuidOID && c.OID != jsonbOID && c.OID != charOID
+	return !c.binary() || isPlainString
 }
 
 // Formats returns the format to ask the server for: 1 for columns whose binary format is known, 0 for text.
