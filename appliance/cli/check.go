@@ -37,6 +37,7 @@ func checkCommand(t *terminal) *cobra.Command {
 			if sample < 0 {
 				return coded{exitUsage, fmt.Errorf("--sample %d: expected a number of rows", sample)}
 			}
+			t.ownWords = t.out.screen
 			return checkFile(c.Context(), t, args[0], variables, sample)
 		},
 	}

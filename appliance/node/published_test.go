@@ -32,7 +32,10 @@ func TestAFailedJobSaysWhatIsInItsTarget(t *testing.T) {
 		t.Fatal(err)
 	}
 	j = c.ended(j.ID)
-	if j.Status != state.Failed || !strings.Contains(j.Error, `"x" is not a valid INT`) || !strings.Contains(j.Error, "already in the target. Resume job "+j.ID) {
+	// The job fails before or after its last checkpoint is acknowledged.
+	advisesResume := strings.Contains(j.Error, "already in the target. Resume job "+j.ID) ||
+		strings.Contains(j.Error, "not known to have succeeded. Resume job "+j.ID)
+	if j.Status != state.Failed || !strings.Contains(j.Error, `"x" is not a valid INT`) || !advisesResume {
 		t.Errorf("job is %s: %s", j.Status, j.Error)
 	}
 }

@@ -71,16 +71,20 @@ func AddsAgain(p *plan.Plan) bool {
 type published struct {
 	rows  int64
 	rerun Rerun
+	// unconfirmed indicates that some of the rows may only be prepared.
+	unconfirmed bool
 }
 
 // remark is what the error of a failed job adds: how many rows are in the targets, and what to do about them. staging
 // names a staging table of the job, if it has had one.
 func remark(jobID string, all []published, staging string) string {
 	var rows int64
+	unconfirmed := false
 	pipelines := map[Rerun]int{}
 	for _, p := range all {
 		if p.rows > 0 && p.rerun != rerunHarmless {
 			rows += p.rows
+			unconfirmed = unconfirmed || p.unconfirmed
 			pipelines[p.rerun]++
 		}
 	}
@@ -89,6 +93,9 @@ func remark(jobID string, all []published, staging string) string {
 		noun, them = "row is", "it"
 	}
 	text := fmt.Sprintf("\n%d %s already in the target. ", rows, noun)
+	if unconfirmed {
+		text = fmt.Sprintf("\n%d %s prepared or committed: the last commit is not known to have succeeded. ", rows, noun)
+	}
 	if staging != "" {
 		const written = "\n%d %s written, but rows in a staging table, such as %s, have not replaced the old data. "
 		text = fmt.Sprintf(written, rows, noun, staging)
@@ -98,6 +105,8 @@ func remark(jobID string, all []published, staging string) string {
 		return ""
 	case pipelines[rerunRepeats] > 0:
 		return text + fmt.Sprintf("Running the job again adds %s again: delete %s first", them, them)
+	case pipelines[rerunDoubles] > 0 && unconfirmed:
+		return text + fmt.Sprintf("Resume job %s after fixing the cause; submitting the job again may add %s twice", jobID, them)
 	case pipelines[rerunDoubles] > 0:
 		return text + fmt.Sprintf("Resume job %s after fixing the cause; submitting the job again would add %s twice",
 			jobID, them)
@@ -125,6 +134,16 @@ func writtenRows(counters map[string]int64, err error) int64 {
 		return 0
 	}
 	return task.Sum(counters, "SinkWriteCount")
+}
+
+// mayLackCommits reports whether a pipeline's newest checkpoint has commits that are not known to be done. They may be done all
+// the same, because a checkpoint is acknowledged when the next one begins.
+func mayLackCommits(ctx context.Context, jobs *state.Jobs, jobID string, pipeline int) bool {
+	c, err := jobs.LatestCheckpoint(ctx, jobID, int64(pipeline))
+	if err != nil {
+		return !errors.Is(err, state.ErrNotFound)
+	}
+	return !c.Acknowledged
 }
 
 // PartialError is the error of a local job that has changed its targets before it failed.
@@ -166,7 +185,7 @@ func (r *LocalRun) publishedRows(ctx context.Context) []published {
 			rows = max(rows, task.Sum(r.lastCounters[p.ID], "SinkWriteCount"))
 			r.mu.Unlock()
 		}
-		all = append(all, published{rows, rerun})
+		all = append(all, published{rows, rerun, mayLackCommits(ctx, r.local.Jobs, r.job.ID, p.ID)})
 	}
 	return all
 }
@@ -194,7 +213,7 @@ func (l *leadership) publishedRemark(ctx context.Context, jobID string) string {
 		if p.Direct {
 			rows = max(rows, l.counters.written(jobID, p.ID))
 		}
-		all = append(all, published{rows, p.Rerun})
+		all = append(all, published{rows, p.Rerun, mayLackCommits(ctx, l.jobs, jobID, p.ID)})
 	}
 	return replaceRemark(ctx, l.jobs.Notes(jobID), jobID, all)
 }
