@@ -16,7 +16,6 @@ import (
 	"os/user"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -121,7 +120,7 @@ func (c *Client) Ask(ctx context.Context, method string, request, response any) 
 			case !errors.As(err, new(retryable)) && !errors.Is(err, ErrOtherCluster):
 				return false, err
 			}
-			if errors.Is(err, db.ErrNotLeader) && strings.HasPrefix(err.Error(), noMaster) {
+			if errors.Is(err, db.ErrNotLeader) && noMaster == "" {
 				noMaster = err.Error()
 			}
 			failures = append(failures, fmt.Errorf("%s: %w", addr, err))

@@ -66,6 +66,7 @@ func (k *keyCommand) step(name, short string, run func(context.Context) error) *
 
 func askKey[A any](ctx context.Context, k *keyCommand, method api.Method[api.KeyRequest, A], answer *A) error {
 	err := method.Call(ctx, k.client, k.request, answer)
+	// Only a node of an earlier release lacks the method, and its error has no code when another node forwards it.
 	if err != nil && strings.Contains(err.Error(), "does not support") {
 		return fmt.Errorf("%w; upgrade all nodes first", err)
 	}

@@ -1,6 +1,8 @@
 package config
 
 import (
+	"errors"
+	"fmt"
 	"maps"
 	"path"
 	"slices"
@@ -96,13 +98,24 @@ func (l *loader) tags(tree *conf.Node) {
 	}
 }
 
-// unlessShared follows the storage in warnings about a local directory in a cluster of several hosts.
-const unlessShared = ": unless that is a shared mount"
+// NotShared is the Cause of a warning about a local directory in a cluster of several hosts.
+type NotShared struct{ Directory string }
+
+// Error returns the condition of the warning.
+func (e NotShared) Error() string { return e.Directory + ": unless that is a shared mount" }
+
+// warnUnlessShared warns that the storage of some contents may be on only one of the hosts.
+func (l *loader) warnUnlessShared(s Storage, hosts, contents, consequence, label string) {
+	cause := NotShared{s.String()}
+	message := fmt.Sprintf("the cluster has several hosts (%s), but its %s are in %v, %s", hosts, contents, cause, consequence)
+	pos := l.cfg.Network.Members[0].Pos
+	l.problems.Add(conf.Diagnostic{Code: codeUnsafe, Pos: pos, Label: label, Message: message, Cause: cause, Warning: true})
+}
 
 // WarnsIfNotShared reports whether a warning applies only if the nodes do not share the directory of a storage, which
 // the configuration does not tell.
 func WarnsIfNotShared(p conf.Diagnostic, s Storage) bool {
-	return p.Warning && strings.Contains(p.Message, s.String()+unlessShared)
+	return p.Warning && errors.Is(p.Cause, NotShared{s.String()})
 }
 
 // crossChecks compares settings of different files.
@@ -127,9 +140,10 @@ func (l *loader) crossChecks() {
 		names = names[:100] + "…"
 	}
 	if l.onOneHost(c.Checkpoint.Storage) {
-		l.warn(c.Network.Members[0].Pos, codeUnsafe, "all nodes must be able to read the checkpoints", "the cluster has several hosts (%s), but its checkpoints are in %s%s, jobs cannot resume on another node", names, c.Checkpoint.Storage, unlessShared)
+		l.warnUnlessShared(c.Checkpoint.Storage, names, "checkpoints", "jobs cannot resume on another node",
+			"all nodes must be able to read the checkpoints")
 	}
 	if c.MapStore.Enabled && l.onOneHost(c.MapStore.Storage) {
-		l.warn(c.Network.Members[0].Pos, codeUnsafe, "", "the cluster has several hosts (%s), but its backups are in %s%s, they are lost with the host", names, c.MapStore.Storage, unlessShared)
+		l.warnUnlessShared(c.MapStore.Storage, names, "backups", "they are lost with the host", "")
 	}
 }

@@ -235,7 +235,7 @@ func TestASharedDirectoryIsNoWarning(t *testing.T) {
 	f.Config.Checkpoint.Storage = config.Storage{Kind: open.Local, Location: "/mnt/ck"}
 	f.Config.MapStore.Storage = config.Storage{Kind: open.Local, Location: "/mnt/imap"}
 	for _, s := range []config.Storage{f.Config.Checkpoint.Storage, f.Config.MapStore.Storage} {
-		f.Problems = append(f.Problems, conf.Diagnostic{Warning: true, Message: "it is in " + s.String() + ": unless that is a shared mount, it is lost"})
+		f.Problems = append(f.Problems, conf.Diagnostic{Warning: true, Cause: config.NotShared{Directory: s.String()}})
 	}
 	f.Storages = []Storage{{What: "checkpoints", Device: 7}, {What: "backups", Device: 7}}
 	count := func() int { return len(applicable(f)) }

@@ -66,7 +66,9 @@ func (o *outage) reason() string {
 
 // report logs once that offline nodes cost the cluster its master.
 func (o *outage) report(peers []Peer) {
-	if reason := noLeaderReason(peers); reason != o.reported && strings.Contains(reason, "Start ") {
+	voters, offline := votes(peers)
+	lacksMajority := voters > 0 && voters-len(offline) <= voters/2
+	if reason := noLeaderReason(peers); lacksMajority && reason != o.reported {
 		o.reported = reason
 		o.cfg.Log.Error(reason)
 	}
