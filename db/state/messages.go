@@ -42,3 +42,9 @@ func (all Messages) Parts(text string) advice.Packed {
 	}
 	return ""
 }
+
+// AddWarning records a warning with its parts as an event of a job.
+func (j *Jobs) AddWarning(ctx context.Context, jobID string, warning *advice.Message) error {
+	parts := advice.Pack(warning.Excerpt(storable(warning.Error())))
+	return j.AddEvent(ctx, jobID, WarningKind, warning.Error(), detailOf(Failure{Parts: parts}))
+}

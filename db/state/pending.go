@@ -3,10 +3,12 @@ package state
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 
 	"seikan/db"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/secret"
 )
 
@@ -44,6 +46,8 @@ type Cleanup struct {
 	Problem     string        `json:"problem,omitempty"` // of the last attempt
 	Attempts    int64         `json:"attempts"`          // that have failed
 	NextMS      int64         `json:"next_attempt_ms,omitempty"`
+	// ProblemParts is stored in Detail, where earlier releases ignore it.
+	ProblemParts advice.Packed `json:"-"`
 	// Begun indicates that the system may have received the deletion.
 	Begun bool `json:"-"`
 	// Detail is JSON that depends on Kind.
@@ -66,6 +70,12 @@ func scanCleanup(r *row) Cleanup {
 		digest: r.text(), CreatedMS: r.number(), Status: CleanupStatus(r.text()), Problem: r.text(), Attempts: r.number(),
 		NextMS: r.number(), Begun: r.number() != 0, revision: r.number()}
 	r.decode(&c.RequestedBy)
+	var detail struct {
+		Parts advice.Packed `json:"problem_parts"`
+	}
+	if json.Unmarshal([]byte(c.Detail), &detail) == nil {
+		c.ProblemParts = detail.Parts
+	}
 	return c
 }
 
@@ -135,13 +145,16 @@ func (j *Jobs) CheckCleanup(ctx context.Context, c Cleanup) error {
 	return err
 }
 
-// UpdateCleanup stores Status, Problem, Attempts, NextMS and Begun. It returns ErrConflict if the cleanup has changed or ended
-// since it was read.
+// UpdateCleanup stores Status, Problem with its parts, Attempts, NextMS and Begun. It returns ErrConflict if the cleanup has
+// changed or ended since it was read.
 func (j *Jobs) UpdateCleanup(ctx context.Context, c *Cleanup) error {
+	parts := string(c.ProblemParts)
 	err := j.do(ctx, "update cleanup "+c.ID, func() ([]db.Statement, error) {
 		guard, err := j.cleanupUnchanged(ctx, *c)
 		return append(guard, db.S(`UPDATE cleanup SET status = ?, problem = ?, attempts = ?, next_ms = ?, begun = ?,
-			revision = revision + 1 WHERE id = ?`, string(c.Status), storable(c.Problem), c.Attempts, c.NextMS, c.Begun, c.ID)), err
+			detail = iif(? <> '' AND json_valid(detail), json_set(detail, '$.problem_parts', ?), detail),
+			revision = revision + 1 WHERE id = ?`,
+			string(c.Status), storable(c.Problem), c.Attempts, c.NextMS, c.Begun, parts, parts, c.ID)), err
 	})
 	if err == nil {
 		c.revision++

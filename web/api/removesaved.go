@@ -85,7 +85,7 @@ func (a *API) cleanups(c *Call) error {
 	}
 	for i := range all {
 		all[i].Name = c.translate(savedjob.CleanupName(all[i]))
-		all[i].Problem = c.say(all[i].Problem)
+		all[i].Problem = c.translate(all[i].ProblemParts.In(all[i].Problem))
 	}
 	return c.answer(all)
 }

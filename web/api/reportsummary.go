@@ -82,7 +82,7 @@ func (a *API) reportSummary(c *Call) error {
 		out.ComparedMS = &facts.comparison.EndedMS
 	}
 	for i := range out.Lines {
-		out.Lines[i].Note = c.say(out.Lines[i].Note)
+		out.Lines[i].Note = c.sayNotes(out.Lines[i].Note)
 	}
 	return c.answer(out)
 }
@@ -151,4 +151,16 @@ func (a *API) lineFactsOf(ctx context.Context, e *entry) (lineFacts, error) {
 	}
 	return facts, a.query(ctx, func(r *sql.Rows) error { return r.Scan(&facts.retriedMS) },
 		"SELECT COALESCE(max(event_ms), 0) FROM events WHERE job_id = ? AND event_type = ?", e.job.JobID, state.RejectedRetried)
+}
+
+// sayNotes translates the notes of a table, which are stored as one list. A note without a translation leaves the others translated.
+func (c *Call) sayNotes(list string) string {
+	if whole := c.say(list); whole != list {
+		return whole
+	}
+	notes := strings.Split(list, "; ")
+	for i, note := range notes {
+		notes[i] = c.say(note)
+	}
+	return strings.Join(notes, "; ")
 }

@@ -97,3 +97,10 @@ func TestThePlaceOfAnErrorRepeatsNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLineOfAFileIsTranslated(t *testing.T) {
+	m := advice.New("%s: %s", advice.Place("a.csv, line 3"), advice.Value("b.csv, line 4"))
+	if got := consoleWording("zh").render(m, ""); got != "a.csv 第 3 行：b.csv, line 4" {
+		t.Error(got)
+	}
+}

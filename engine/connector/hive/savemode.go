@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 
 	"seikan/engine/connector/framework/file/hadoop"
@@ -50,7 +49,8 @@ func (s *sink) define(ctx context.Context) (*table, error) {
 // deletes nothing.
 func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 	if s.conflicts {
-		return retry.Permanent(fmt.Errorf("table %s: one sink of the job could delete the rows of another; give them the same save modes", s.path))
+		return retry.Permanent(advice.Errorf("table %s: one sink of the job could delete the rows of another; give them the same save modes",
+			advice.Plain(s.path)))
 	}
 	var plan savemode.Plan
 	err := task.Outage().Do(ctx, func() (err error) {

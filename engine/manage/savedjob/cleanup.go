@@ -25,9 +25,10 @@ const (
 
 // verdict is the result of an attempt at a cleanup. The zero verdict leaves the cleanup as it is.
 type verdict struct {
-	ended  string // the audited action with which the cleanup ends
-	stops  bool   // the cleanup is left to the user
-	reason string // why it is not done
+	ended  string        // the audited action with which the cleanup ends
+	stops  bool          // the cleanup is left to the user
+	reason string        // why it is not done
+	parts  advice.Packed // of reason
 }
 
 var done = verdict{ended: state.CleanupDone}
@@ -37,7 +38,8 @@ func canceled(format string, args ...any) verdict {
 }
 
 func stopped(format string, args ...any) verdict {
-	return verdict{stops: true, reason: fmt.Sprintf(format, args...)}
+	reason := advice.New(format, args...)
+	return verdict{stops: true, reason: reason.Error(), parts: advice.Pack(reason)}
 }
 
 // failed returns the verdict of an attempt that is repeated, or the zero verdict without an error.
@@ -45,7 +47,7 @@ func failed(err error) verdict {
 	if err == nil {
 		return verdict{}
 	}
-	return verdict{reason: secret.Conceal(err.Error())}
+	return verdict{reason: secret.Conceal(err.Error()), parts: advice.Pack(err)}
 }
 
 // postponed returns the zero verdict. An error of the state store is not an issue of a cleanup whose time may not have come.
@@ -59,6 +61,7 @@ func (v *Service) postponed(err error) verdict {
 // apply records in a cleanup that an attempt has failed.
 func (v verdict) apply(c *state.Cleanup, now time.Time) {
 	c.Problem = v.reason
+	c.ProblemParts = v.parts
 	c.Status = state.CleanupRetrying
 	c.NextMS = now.Add(min(firstRetry<<min(c.Attempts, 16), lastRetry)).UnixMilli()
 	c.Attempts++

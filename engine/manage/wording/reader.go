@@ -61,10 +61,21 @@ func (r Reader) name(kind advice.Kind, name string) *advice.Message {
 	switch {
 	case kind == advice.KindTable && r.Tables[name] != "":
 		return advice.New("%s", r.Tables[name])
-	case kind == advice.KindPlace && r.Paths != nil:
-		return advice.New("%s", r.Paths.Replace(name))
+	case kind == advice.KindPlace:
+		return r.place(name)
 	case kind == advice.KindVertex && r.Names != nil:
 		return r.Names.vertex(name)
 	}
 	return nil
+}
+
+// place words a place, which for a row of a text file has the form "orders.csv, line 4".
+func (r Reader) place(name string) *advice.Message {
+	if r.Paths != nil {
+		name = r.Paths.Replace(name)
+	}
+	if file, line, found := strings.Cut(name, ", line "); found && strings.Trim(line, "0123456789") == "" {
+		return advice.New("%s, line %s", file, line)
+	}
+	return advice.New("%s", name)
 }

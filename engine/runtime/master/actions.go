@@ -73,7 +73,11 @@ func (l *leadership) recordWaiting(ctx context.Context, reasons map[string]Wait)
 		if reasons[id].Kind != Retrying {
 			continue
 		}
-		if err := l.jobs.AddEvent(ctx, id, state.WarningKind, reason, ""); err != nil {
+		known, err := l.jobs.Messages(ctx, id) // the parts of the error say whether it quotes rows
+		if err != nil {
+			return err
+		}
+		if err := l.jobs.AddWarning(ctx, id, reasons[id].messageWith(known.Parts(reasons[id].Detail))); err != nil {
 			return err
 		}
 	}

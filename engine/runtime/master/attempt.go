@@ -47,8 +47,9 @@ func (d *decider) nextStatus(j JobSnapshot, p PipelineSummary, attempt PipelineS
 		return Save{Pipeline: row}
 	}
 	if limit := attemptTimeLimit(attempt); limit > 0 && d.Now-attempt.Since > limit {
-		message := fmt.Sprintf("no progress for %v: %s", limit, activities(attempt, reports))
-		return endAttempt(row, state.PipelineFailed, state.ReasonFailure, message)
+		message := advice.New("no progress for %v: %s", limit, activities(attempt, reports))
+		row.Failure = &state.Failure{Parts: advice.Pack(message)}
+		return endAttempt(row, state.PipelineFailed, state.ReasonFailure, message.Error())
 	}
 	return Save{Pipeline: row}
 }
@@ -111,9 +112,9 @@ func (d *decider) endByNode(attempt PipelineSnapshot, reports []rpc.TaskReport) 
 		return endAttempt(row, state.PipelineFailed, state.ReasonMoved, message), true
 	}
 	if addr, reason := d.mustLeave(attempt, reports); reason != "" {
-		row.Failure = &state.Failure{Node: addr}
-		message := fmt.Sprintf("node %s is draining: %s", addr, reason)
-		return endAttempt(row, state.PipelineCanceled, state.ReasonMoved, message), true
+		message := advice.New("node %s is draining: %s", advice.Plain(addr), advice.Text(reason))
+		row.Failure = &state.Failure{Node: addr, Parts: advice.Pack(message)}
+		return endAttempt(row, state.PipelineCanceled, state.ReasonMoved, message.Error()), true
 	}
 	return Save{}, false
 }
@@ -240,20 +241,27 @@ func attemptTimeLimit(attempt PipelineSnapshot) time.Duration {
 }
 
 // activities describes what the tasks of a stuck attempt are doing.
-func activities(attempt PipelineSnapshot, reports []rpc.TaskReport) string {
-	var out []string
+func activities(attempt PipelineSnapshot, reports []rpc.TaskReport) *advice.Message {
+	var out []any
 	for i, name := range attempt.tasks() {
 		report := reports[i]
-		s := taskTitle(name) + " on node " + attempt.Placement[name].Addr
+		task := advice.New("%s on node %s", taskTitle(name), attempt.Placement[name].Addr)
 		switch {
 		case report.State == "":
-			s += " was not started"
+			out = append(out, advice.New("%s was not started", task))
 		case report.Activity != "":
-			s += " is " + string(report.State) + ", " + report.Activity
+			var each []any
+			for activity := range strings.SplitSeq(report.Activity, "; ") {
+				each = append(each, ofVertex(activity, " "))
+			}
+			out = append(out, advice.New("%s is %s, %s", task, report.State, joinClauses(each)))
 		default:
-			s += " is " + string(report.State)
+			out = append(out, advice.New("%s is %s", task, report.State))
 		}
-		out = append(out, s)
 	}
-	return strings.Join(out, "; ")
+	return joinClauses(out)
+}
+
+func joinClauses(clauses []any) *advice.Message {
+	return advice.New(strings.TrimPrefix(strings.Repeat("; %s", len(clauses)), "; "), clauses...)
 }

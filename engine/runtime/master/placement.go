@@ -181,7 +181,8 @@ func (d *decider) placeIn(l layout, j JobSnapshot, p PipelineSummary, tasks []st
 		at, reason := d.chooseNode(j, want)
 		switch {
 		case !reason.IsZero() && p.NodeBound != "":
-			reason.Suffix = " (all tasks of this pipeline run on one node: " + p.NodeBound + ")"
+			reason.Suffix = ""
+			reason.NodeBound = p.NodeBound
 			return nil, reason
 		case !reason.IsZero():
 			return nil, reason

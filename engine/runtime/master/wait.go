@@ -22,6 +22,8 @@ type Wait struct {
 	Node   string   `json:"node,omitempty"` // the address, for ForNode
 	Detail string   `json:"detail,omitempty"`
 	Suffix string   `json:"suffix,omitempty"` // follows Detail, with its own punctuation
+	// NodeBound is PipelineSummary.NodeBound of the pipeline that finds no node.
+	NodeBound string `json:"node_bound,omitempty"`
 }
 
 func waitForNode(addr, why string) Wait { return Wait{Kind: ForNode, Node: addr, Detail: why} }
@@ -33,8 +35,14 @@ func (w Wait) IsZero() bool { return w == Wait{} }
 func (w Wait) String() string { return w.Message().Error() }
 
 // Message returns the reason for people.
-func (w Wait) Message() *advice.Message {
-	detail := advice.Text(w.Detail)
+func (w Wait) Message() *advice.Message { return w.messageWith("") }
+
+// messageWith is Message for a Detail that has parts.
+func (w Wait) messageWith(parts advice.Packed) *advice.Message {
+	detail := parts.In(w.Detail)
+	if w.NodeBound != "" {
+		detail = advice.New("%s (all tasks of this pipeline run on one node: %s)", detail, ofVertex(w.NodeBound, ": "))
+	}
 	if w.Suffix != "" {
 		detail = advice.New("%s%s", detail, w.Suffix)
 	}
@@ -56,4 +64,15 @@ func WaitOfOldMaster(text string) Wait {
 		return waitForNode(addr, why)
 	}
 	return Wait{Detail: text}
+}
+
+// ofVertex decodes a field that may begin with the name of a vertex and a separator. Release 0.3.0 stores PipelineSummary.NodeBound
+// and sends TaskReport.Activity in this form.
+func ofVertex(field, separator string) *advice.Message {
+	name, rest, found := strings.Cut(field, separator)
+	isVertex := strings.Contains(name, "]-") || strings.HasPrefix(name, "Dirty-")
+	if !found || !isVertex {
+		return advice.Text(field)
+	}
+	return advice.New("%s"+separator+"%s", advice.Vertex(name), advice.Text(rest))
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 )
 
 func TestEachWaitingJobIsLoggedOnce(t *testing.T) {
@@ -56,5 +57,14 @@ func TestOnlyTheKindOfAWaitStallsANewJob(t *testing.T) {
 		if got := stalled(s, map[string]Wait{"1": reason})["1"]; got != want {
 			t.Errorf("%#v: got %q, want %q", reason, got, want)
 		}
+	}
+}
+
+func TestTheVertexThatBindsAPipelineIsTyped(t *testing.T) {
+	t.Parallel()
+	m := Wait{Detail: "full", NodeBound: "Sink[0]-LocalFile-t: local files"}.Message()
+	named := advice.Audience{Name: func(advice.Kind, string) *advice.Message { return advice.Text("the target") }}
+	if got := named.Render(m); got != "full (all tasks of this pipeline run on one node: the target: local files)" {
+		t.Error(got)
 	}
 }

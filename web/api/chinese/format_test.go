@@ -14,7 +14,7 @@ func TestFormatsAreTranslatedWithoutTheirArguments(t *testing.T) {
 		"数据源 the target x": advice.New("the source %s", value),
 		"写入表 t 失败：100% of the target x; 请重新同步该表": advice.New("writing table %s: 100%% of %s; %s",
 			advice.Table("t"), value, advice.Do(advice.Resync, "resync it")),
-		`a.csv, line 3，列 "p"：the target x`:     advice.New("%s, column %q: %s", advice.Place("a.csv, line 3"), advice.Column("p"), value),
+		`a.csv 第 3 行，列 "p"：the target x`:       advice.New("%s, column %q: %s", advice.Place("a.csv, line 3"), advice.Column("p"), value),
 		"PostgreSQL 拒绝了这条数据：the job is paused": advice.New("%s rejected the row: %s", "PostgreSQL", advice.Server("the job is paused")),
 		`"x y" 不是有效的 INT：应为介于 -8 和 7 之间的整数`: advice.New("%q is not a valid %s: expected %s",
 			advice.Value("x y"), "INT", advice.New("a whole number from %d to %d", -8, 7)),

@@ -144,7 +144,7 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 	if t.schema != t.logged {
 		lostKey := t.logged.PrimaryKey != nil && t.schema.PrimaryKey == nil
 		if lostKey || len(t.schema.Columns) == 0 {
-			return nil, retry.Permanent(fmt.Errorf("table %s: cannot exclude key columns or all columns", t.path))
+			return nil, retry.Permanent(advice.Errorf("table %s: cannot exclude key columns or all columns", advice.Plain(t.path)))
 		}
 		t.key = notNullKey(t.schema)
 		t.unique = len(t.key) > 0
