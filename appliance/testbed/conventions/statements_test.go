@@ -17,3 +17,31 @@ func TestAStatementAssignsAtMostTwoValues(t *testing.T) {
 		})
 	}
 }
+
+// TestNoFieldIsALoopVariable keeps the header of a loop from changing state that outlives the loop.
+func TestNoFieldIsALoopVariable(t *testing.T) {
+	t.Parallel()
+	for _, source := range sources(t) {
+		ast.Inspect(source.syntax, func(node ast.Node) bool {
+			for _, variable := range loopVariables(node) {
+				if _, isField := variable.(*ast.SelectorExpr); isField {
+					t.Errorf("%s uses a field as the variable of a loop: declare a variable", source.at(node))
+				}
+			}
+			return true
+		})
+	}
+}
+
+// loopVariables returns what the range clause or the init statement of a loop assigns.
+func loopVariables(node ast.Node) []ast.Expr {
+	switch loop := node.(type) {
+	case *ast.RangeStmt:
+		return []ast.Expr{loop.Key, loop.Value}
+	case *ast.ForStmt:
+		if assignment, ok := loop.Init.(*ast.AssignStmt); ok {
+			return assignment.Lhs
+		}
+	}
+	return nil
+}
