@@ -42,6 +42,7 @@ type mysqlTable struct {
 	most     int    // rows of a statement
 	final    bool   // there are no transactions
 	required bool   // some values cannot be parameters
+	enums    []int  // see enumsWithErrorValue
 	load     *mysqlLoad
 	buf      []byte
 
@@ -79,6 +80,8 @@ func (d family) Bulk(ctx context.Context, conn *sql.Conn, s *dialect.Target) (di
 		t.tail = s.Dialect.Upsert(s.Names(s.Keys), s.Names(s.Updated()))
 	}
 	if _, itself := s.Dialect.(server); itself { // and not a product that only speaks like it
+		t.enums = enumsWithErrorValue(s)
+		t.required = t.required || len(t.enums) > 0
 		var err error
 		if t.load, err = d.loader(ctx, conn, s, t.columns); err != nil {
 			return nil, err
@@ -142,6 +145,12 @@ func (t *mysqlTable) Put(ctx context.Context, rows []dialect.Piece, refuse func(
 			columns[i] = p.Batch.Data.Column(c)
 		}
 		for i, row := range p.Rows {
+			alone := t.errorValues(p.Batch, row) > 0
+			if alone {
+				if bad, err := send(); err != nil {
+					return bad, err
+				}
+			}
 			start := len(t.buf)
 			if err := t.print(columns, row); err != nil {
 				t.buf = t.buf[:start]
@@ -149,7 +158,7 @@ func (t *mysqlTable) Put(ctx context.Context, rows []dialect.Piece, refuse func(
 				continue
 			}
 			waiting = append(waiting, mysqlRow{p.Batch, row, p.first + i, len(t.buf)})
-			if len(waiting) == t.most || len(t.buf) >= t.limit {
+			if alone || len(waiting) == t.most || len(t.buf) >= t.limit {
 				if bad, err := send(); err != nil {
 					return bad, err
 				}
@@ -265,6 +274,9 @@ func (t *mysqlTable) insert(ctx context.Context, rows []mysqlRow, from, to int) 
 		} else {
 			text = append(text[:len(text):len(text)], t.tail...)
 		}
+	}
+	if n := t.errorValues(rows[from].b, rows[from].row); n > 0 {
+		return t.insertErrorValues(ctx, string(text), n)
 	}
 	return t.exec(ctx, unsafe.String(unsafe.SliceData(text), len(text)))
 }
