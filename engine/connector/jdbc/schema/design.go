@@ -287,7 +287,7 @@ func (g *design) addIndexes() {
 			g.indexes = append(g.indexes, a)
 		case !plain && (!index.Primary || s.Input.PrimaryKey == nil):
 			g.leftOut = slices.DeleteFunc(g.leftOut, func(d report.Difference) bool { return s.isAboutPrefixKey(d, index.Name) })
-			if !g.addTranslatedIndex(index) {
+			if !g.addTranslatedIndex(index) && !g.addPartialIndex(index) {
 				g.leftOut = append(g.leftOut, untranslated(a.about))
 			}
 		}

@@ -67,6 +67,34 @@ func (g *design) addTranslatedIndex(source dialect.Index) bool {
 	return true
 }
 
+// addPartialIndex adds an index with a condition, and reports whether the target has an equivalent.
+func (g *design) addPartialIndex(source dialect.Index) bool {
+	index, condition, ok := sqltext.ParsePartialIndex(source.Create.Statement("t"), g.defined.flavor)
+	columns, known := g.indexedColumns(index.Parts)
+	if !ok || !known || g.table.Dialect.Abilities().Emulator == nil {
+		return false
+	}
+	condition, ok = sqltext.Translate(condition, g.defined.flavor, g.flavor, func(name string) (string, bool) {
+		return g.operand(name, false)
+	})
+	if !ok {
+		return false
+	}
+	parts := make([]string, len(columns))
+	for n, c := range columns {
+		parts[n] = c.Quoted
+		if c.Part.Desc {
+			parts[n] += " DESC"
+		}
+	}
+	values := "(" + strings.Join(parts, ", ") + ")"
+	if index.Unique && slices.ContainsFunc(columns, foldsCase) {
+		values = g.uniqueValues(columns)
+	}
+	g.addLateIndex("index "+source.Name, source.Name, index.Unique, values+" WHERE "+condition)
+	return true
+}
+
 // uniqueValues returns the definition of an index on the values as the source compares them.
 func (g *design) uniqueValues(columns []dialect.IndexedColumn) string {
 	return g.table.Dialect.Abilities().Emulator.UniqueIndex(columns, g.defined.flavor)

@@ -30,6 +30,10 @@ func ParseIndex(definition string, f Flavor) (Index, bool) {
 	if !known || len(list) == 0 || rest.Find("WHERE") < len(rest) {
 		return Index{}, false
 	}
+	return index.withParts(list, f)
+}
+
+func (index Index) withParts(list Tokens, f Flavor) (Index, bool) {
 	for _, item := range list.Split() {
 		part, ok := parseIndexPart(item, f)
 		if !ok {
@@ -38,6 +42,19 @@ func ParseIndex(definition string, f Flavor) (Index, bool) {
 		index.Parts = append(index.Parts, part)
 	}
 	return index, true
+}
+
+// ParsePartialIndex reads a CREATE INDEX statement of SQLite or PostgreSQL that has only columns and a condition.
+func ParsePartialIndex(statement string, f Flavor) (index Index, condition string, ok bool) {
+	ts := Scan(statement, f)
+	list, rest := ts.Group()
+	using := ts.Find("USING")
+	isTree := using == len(ts) || ts.At(using+1).Is("btree")
+	if !isTree || len(rest) < 2 || !rest[0].Is("WHERE") {
+		return Index{}, "", false
+	}
+	index, ok = Index{Unique: ts.At(1).Is("UNIQUE")}.withParts(list, f)
+	return index, rest[1:].In(statement), ok
 }
 
 func parseIndexPart(ts Tokens, f Flavor) (IndexPart, bool) {
