@@ -34,7 +34,8 @@ type copyRequest struct {
 	tables, exclude []string
 	noConstraints   bool
 	restart         bool
-	cutover, verify bool
+	cutover         bool
+	verify          verifyChoice
 	allObjects      bool
 	privileges      bool
 	yes             bool
@@ -56,6 +57,7 @@ func copyCommand(t *terminal) *cobra.Command {
 		},
 		RunE: func(c *cobra.Command, args []string) error {
 			r.source, r.target = args[0], args[1]
+			r.verify.given = c.Flags().Changed("verify")
 			r.run.chooseOutput(t, *output)
 			code, err := r.copy(c.Context(), t)
 			r.run.scan.end()
@@ -73,9 +75,10 @@ func copyCommand(t *terminal) *cobra.Command {
 	r.addJobFlags(f)
 	f.BoolVar(&r.restart, "restart", false, "start a database copy over, even if it was interrupted or cut over")
 	f.BoolVar(&r.cutover, "cutover", false, "with --follow, catch up, compare the numbers of rows, add constraints, advance sequences and end the copy")
-	f.BoolVar(&r.verify, "verify", false, "with --follow, let the cutover compare all rows by key and value")
+	f.BoolVar(&r.verify.on, "verify", false,
+		"compare all rows by key and value after a database copy, or at its cutover, and fail if they differ")
 	f.BoolVarP(&r.yes, "yes", "y", false, "with --replace, also delete a folder's other files of the same format; "+
-		"with --follow, do not ask before deleting the target's rows; after a failed copy, add the rows that it has left again")
+		"in a database copy, do not ask about the target's tables and rows; after a failed copy, add the rows that it has left again")
 	f.BoolVar(&r.print, "print", false, "print the job file and copy nothing")
 	f.BoolVarP(&r.run.quiet, "quiet", "q", false, "print neither progress nor statistics")
 	strictFlag(c, &r.run)
@@ -117,8 +120,8 @@ func (r *copyRequest) define(t *terminal) (jobgen.Copy, error) {
 	if r.run.json && (r.print || c.To.Stream) {
 		return c, errors.New("-o json prints the report to standard output: omit it with --print and with the target -")
 	}
-	if r.verify && !r.follows {
-		return c, errors.New("--verify is for the cutover of a copy with --follow; seikan verify compares other copies")
+	if betweenDatabases := c.From.IsDatabase() && c.To.StoresTables(); r.verify.on && !r.follows && (!betweenDatabases || r.cursors != nil) {
+		return c, errors.New("--verify is for a copy between databases, without --incremental; seikan verify compares other copies")
 	}
 	if err := c.ChooseTypes(r.typesMode); err != nil {
 		return c, err

@@ -39,13 +39,10 @@ func (*copyRun) approve(ctx context.Context, r *localRun, p *plan.Plan) error {
 	return fmt.Errorf("%w\n  %w", errors.Join(lists...), errOtherFiles)
 }
 
-// confirmStart says what a new copy overwrites. On a terminal, it returns errStaysCutOver or errDeclined unless the user agrees.
-// After a cutover, it returns errCutOver unless the user starts over or has emptied the target, as after a rehearsal.
-func (f *followRun) confirmStart(ctx context.Context, t *terminal, p *plan.Plan) error {
-	if f.lastCutover.IsZero() {
-		return f.confirmDeletes(ctx, t, p)
-	}
-	if targetsAreEmpty(ctx, p.Pipelines[0]) {
+// confirmRestart says that a new copy undoes a cutover. On a terminal, it returns errStaysCutOver unless the user agrees.
+// It returns errCutOver unless the user starts over or has emptied the target, as after a rehearsal.
+func (f *followRun) confirmRestart(ctx context.Context, t *terminal, p *plan.Plan) error {
+	if f.lastCutover.IsZero() || targetsAreEmpty(ctx, p.Pipelines[0]) {
 		return nil
 	}
 	if !f.restart && !f.replaces {
@@ -55,7 +52,7 @@ func (f *followRun) confirmStart(ctx context.Context, t *terminal, p *plan.Plan)
 	if asked := (&questioner{ctx: ctx, t: t}); !f.yes && asked.possible() && !asked.yes("Overwrite the target?") {
 		return errStaysCutOver
 	}
-	return f.confirmDeletes(ctx, t, p)
+	return nil
 }
 
 // confirmDeletes names the tables from which the first snapshot may delete rows. On a terminal, it returns errDeclined unless the user agrees.
@@ -70,6 +67,9 @@ func (f *followRun) confirmDeletes(ctx context.Context, t *terminal, p *plan.Pla
 	fmt.Fprintln(t.err, "warning: these tables of the target already have rows, and --follow deletes those that the source does not have:")
 	for _, table := range tables {
 		fmt.Fprintln(t.err, "  "+withoutControls(table))
+	}
+	if f.fills {
+		fmt.Fprintln(t.err, "  "+installerRows+" before the copy")
 	}
 	asked := &questioner{ctx: ctx, t: t}
 	if f.yes || !asked.possible() || asked.yes("Continue?") {

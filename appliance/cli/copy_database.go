@@ -105,12 +105,22 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, c jobgen.Co
 	}
 	if r.follows {
 		f := &followRun{copyRun: run, cutover: r.cutover, verify: r.verify, yes: r.yes, replaces: r.replace, slot: d.Slot()}
+		if f.plainText, err = textWithoutReplace(d); err != nil {
+			return exitFailed, err
+		}
 		if code = f.follow(ctx, t, r.run); !f.finished {
 			return code, nil
 		}
 	} else {
 		run.restart = r.restart || r.replace // staged rows would be old by then
-		code = runJob(ctx, t, r.run, &databaseCopy{run})
+		batch := &databaseCopy{copyRun: run, verify: r.verify, yes: r.yes, replaces: r.replace}
+		code = runJob(ctx, t, r.run, batch)
+		if batch.declined {
+			return code, nil
+		}
+		if code == exitOK && r.verify.compares(batch.fills) {
+			return batch.compare(ctx, t, r.run), nil
+		}
 	}
 	switch {
 	case code == exitCanceled && to.URL != "":

@@ -22,11 +22,15 @@ import (
 type followRun struct {
 	copyRun
 	cutover  bool
-	verify   bool    // the cutover compares all rows
+	verify   verifyChoice
+	fills    bool    // see surveyFilling
 	yes      bool    // do not ask before rows of the target are deleted
 	replaces bool    // the user has asked to delete all of them
 	slot     string  // of PostgreSQL, or ""
 	digest   *digest // may be nil
+
+	plainText    []byte // the job file without --replace; nil unless the copy replaces the tables of a SQL database
+	emptiesFirst bool   // see errPlanAgain
 
 	lastCutover    time.Time // when the previous run of the copy was cut over; zero if it was not
 	repeatsCutover bool      // the command is the one that made that cutover
@@ -52,7 +56,7 @@ func (f *followRun) follow(ctx context.Context, t *terminal, request runRequest)
 		stop()
 	}
 	t.onInterrupt.Store(&interrupt)
-	code := runJob(running, t, request, f)
+	code := f.start(running, t, request)
 	t.onInterrupt.Store(nil)
 	if asked := (&questioner{ctx: ctx, t: t}); f.suspended && !f.cutover && !request.json && ctx.Err() == nil && asked.possible() {
 		fmt.Fprintln(t.err, "The copy has stopped. A cutover copies the remaining changes, "+f.comparison()+", adds the constraints and ends the copy.\n"+
@@ -70,7 +74,7 @@ func (f *followRun) follow(ctx context.Context, t *terminal, request runRequest)
 
 // comparison says how a cutover checks the rows.
 func (f *followRun) comparison() string {
-	if f.verify {
+	if f.verify.compares(f.fills) {
 		return "compares the rows"
 	}
 	return "counts the rows"
@@ -129,27 +133,44 @@ func (f *followRun) resumes(ctx context.Context, r *localRun, last lastOfJob) (_
 		}
 	}
 	r.sayResumed(last, "was stopped")
-	return true, nil
+	return true, f.keepSaveMode(ctx, r, last.ID)
 }
 
 func (f *followRun) approve(ctx context.Context, r *localRun, p *plan.Plan) error {
+	found := surveyFilling(ctx, p, r.log)
+	f.fills = found != nil
 	r.scan.end() // a question may follow
 	r.digest.flush(false)
 	if r.restore != "" {
 		return nil
 	}
-	return f.confirmStart(ctx, r.t, p)
+	if f.replaces && f.fills && found.Linked && !f.emptiesFirst {
+		f.emptiesFirst = true
+		return errPlanAgain
+	}
+	if err := f.confirmRestart(ctx, r.t, p); err != nil {
+		return err
+	}
+	if err := confirmFilling(ctx, r, p, found, !f.replaces && !p.Env.Mirror, f.yes); err != nil {
+		return err
+	}
+	if f.emptiesFirst {
+		return emptyTargets(ctx, r, p)
+	}
+	return f.confirmDeletes(ctx, r.t, p)
 }
 
 func (f *followRun) refused(ctx context.Context, r *localRun, err error) int {
 	switch {
+	case errors.Is(err, errPlanAgain):
+		return exitOK
 	case errors.Is(err, errCutOver) && f.repeatsCutover:
 		fmt.Fprintln(r.t.err, err)
-		if f.verify {
+		if f.verify.on {
 			fmt.Fprintln(r.t.err, "warning: this command has compared no rows, because --verify applies only to the cutover itself")
 		}
 		return exitOK
-	case errors.Is(err, errDeclined), errors.Is(err, errStaysCutOver):
+	case errors.Is(err, errDeclined), errors.Is(err, errStaysCutOver), errors.Is(err, errNotFilled):
 		fmt.Fprintln(r.t.err, err)
 		return exitCanceled
 	}
@@ -159,7 +180,8 @@ func (f *followRun) refused(ctx context.Context, r *localRun, err error) int {
 // begin makes the run a cutover if the user has asked for one.
 func (f *followRun) begin(ctx context.Context, r *localRun) error {
 	if f.cutover {
-		_, err := r.state.Jobs.RequestCutover(context.WithoutCancel(ctx), r.run.JobID(), state.CutoverOptions{Verify: f.verify})
+		options := state.CutoverOptions{Verify: f.verify.compares(f.fills)}
+		_, err := r.state.Jobs.RequestCutover(context.WithoutCancel(ctx), r.run.JobID(), options)
 		if err != nil {
 			return err
 		}

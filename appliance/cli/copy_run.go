@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/retry"
@@ -159,7 +160,43 @@ func (c *tableCopy) remedy() string {
 }
 
 // databaseCopy is the runKind of a copy of all tables that does not follow changes.
-type databaseCopy struct{ copyRun }
+type databaseCopy struct {
+	copyRun
+	verify   verifyChoice
+	yes      bool // ask nothing
+	replaces bool
+
+	repeats  bool // the same copy has finished before, and may have created the tables
+	fills    bool // see surveyFilling
+	declined bool // the user has not let it start
+}
+
+func (c *databaseCopy) resumes(ctx context.Context, r *localRun, last lastOfJob) (bool, error) {
+	c.repeats = last.Status == state.Finished
+	return c.copyRun.resumes(ctx, r, last)
+}
+
+func (c *databaseCopy) approve(ctx context.Context, r *localRun, p *plan.Plan) error {
+	refreshes := c.onlyNew || (c.repeats && !c.verify.on)
+	if err := c.copyRun.approve(ctx, r, p); err != nil || refreshes {
+		return err
+	}
+	found := surveyFilling(ctx, p, r.log)
+	c.fills = found != nil
+	if r.restore != "" {
+		return nil
+	}
+	return confirmFilling(ctx, r, p, found, !c.replaces, c.yes)
+}
+
+func (c *databaseCopy) refused(ctx context.Context, r *localRun, err error) int {
+	c.declined = errors.Is(err, errNotFilled)
+	if c.declined {
+		fmt.Fprintln(r.t.err, err)
+		return exitCanceled
+	}
+	return c.copyRun.refused(ctx, r, err)
+}
 
 func (c *databaseCopy) wait(ctx context.Context, r *localRun) (master.Outcome, error) {
 	if !r.quiet && r.digest == nil {

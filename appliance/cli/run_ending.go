@@ -13,15 +13,16 @@ import (
 
 // ending has the facts for the last line of copy and run.
 type ending struct {
-	status       state.Status
-	report       *report.Report // nil if it is unknown
-	target       string         // the argument of a copy, or ""
-	took         time.Duration
-	resumed      bool // the report includes earlier runs, and took does not
-	followed     bool // a copy has followed changes
-	failedTables int
-	redirected   bool     // scripts may read the line, so it keeps the words of 0.3.0
-	fileSinks    []string // the report.Table.Sink of files, which are complete once they are committed
+	status        state.Status
+	report        *report.Report // nil if it is unknown
+	target        string         // the argument of a copy, or ""
+	took          time.Duration
+	resumed       bool // the report includes earlier runs, and took does not
+	followed      bool // a copy has followed changes
+	failedTables  int
+	unequalTables int      // found by a comparison after the run
+	redirected    bool     // scripts may read the line, so it keeps the words of 0.3.0
+	fileSinks     []string // the report.Table.Sink of files, which are complete once they are committed
 }
 
 // String returns the line. It claims only what was checked.
@@ -107,6 +108,9 @@ func (e ending) verdict() string {
 	var problems []string
 	if e.failedTables > 0 {
 		problems = append(problems, quantity(int64(e.failedTables), "table")+" failed")
+	}
+	if e.unequalTables > 0 {
+		problems = append(problems, quantity(int64(e.unequalTables), "table")+" with differing rows")
 	}
 	if rejected > 0 {
 		problems = append(problems, quantity(rejected, "row")+" rejected")

@@ -146,6 +146,7 @@ type ResolvedSink struct {
 	// Describing the target.
 	TargetInspector TargetInspector
 	Examiner        Examiner
+	FillingSink     FillingSink
 	InstantTarget   InstantTarget
 	LimitedSink     LimitedSink
 
@@ -188,6 +189,7 @@ func ResolveSink(s Sink) ResolvedSink {
 	out.LedgerSink, _ = s.(LedgerSink)
 	out.TargetInspector, _ = s.(TargetInspector)
 	out.Examiner, _ = s.(Examiner)
+	out.FillingSink, _ = s.(FillingSink)
 	out.InstantTarget, _ = s.(InstantTarget)
 	out.LimitedSink, _ = s.(LimitedSink)
 	out.TablePreparer, _ = s.(TablePreparer)

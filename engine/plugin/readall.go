@@ -95,6 +95,8 @@ type ReadBackConfig struct {
 	Columns []string   // the name in the target of each column of the sink's input; nil: the same
 	Key     []string   // columns of the input that identify a row, as far as the options tell
 	Updates bool       // a row replaces an earlier one with the same key
+	// System is SinkFactory.System if the target parses texts into the types of its columns, and otherwise "".
+	System string
 	// OtherFields names a column of the source that is null unless a row has fields beyond the input's columns. It is "" if
 	// such fields are no difference.
 	OtherFields string

@@ -276,6 +276,10 @@ func openTarget(
 		common.ReadsNumeral = func(record.TablePath, string) bool { return true }
 	}
 	source, err := factory.New(ctx, common, opts)
+	if err == nil && w.System != "" && bytesBecomeDates(input, source.Tables()[0]) {
+		common.TargetSystem = w.System
+		source, err = factory.New(ctx, common, opts)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -297,11 +301,14 @@ func openTarget(
 		return nil, err
 	}
 	theirs, _ := logicalOf(source, columns, nil)
-	if system != "" {
+	if common.TargetSystem != "" {
 		table.source.readVerbatim(from, input)
 		table.target.readVerbatim(source, columns)
 	}
 	table.compareByMeaning(logical, theirs)
+	if w.System != "" {
+		table.compareParsedTexts(logical, theirs, w.Zone)
+	}
 	table.compareInZones(zones, input, logical, theirs)
 	if w.OtherFields != "" {
 		table.expectNoOtherFields(columns.Index(w.OtherFields))

@@ -44,7 +44,7 @@ type partReader struct {
 func newPartReader(pipeline *plan.Pipeline, source plugin.Source, sink *plan.SinkNode, st plan.SinkTable, t *target) *partReader {
 	sourceSelector := plugin.ResolveSource(source).Selector
 	targetSelector := plugin.ResolveSource(t.source).Selector
-	if sourceSelector == nil || targetSelector == nil || st.Derivation == nil {
+	if sourceSelector == nil || targetSelector == nil || st.Derivation == nil || t.table.respelledKey {
 		return nil
 	}
 	c := &partReader{

@@ -59,6 +59,7 @@ type Table struct {
 	lookup           int                 // the column by which single rows can be read again
 	result           Result
 	shiftedKey       error // why rows cannot be repaired, see noteShiftedKey
+	respelledKey     bool  // a key of one side does not find its row in the other, see compareParsedTexts
 	unreadable       error // why the last row was rejected, in any round
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -28,7 +29,7 @@ func takesBytes(c record.Column) bool {
 func bytesAsText(from, to record.Column) printer {
 	isBitField := strings.HasPrefix(from.Source, "bit(")
 	return func(dst []byte, col arrow.Array, row int) ([]byte, error) {
-		v := col.(*array.Binary).Value(row)
+		v := fit.TextOfBytes(from, col.(*array.Binary).Value(row))
 		if isBitField && to.Type.Kind.Numeric() {
 			return new(big.Int).SetBytes(v).Append(dst, 10), nil
 		}

@@ -31,12 +31,14 @@ func advance(sequence string, increment int, query string) dialect.Object {
 
 // listGenerators returns the numeric columns that take their values from a sequence, with its name and increment. A default that names
 // the sequence by a text has no dependency on it, and finds it in the search path of the application. That is taken to begin with the
-// table's schema if ours does not show the table. The increment is null if there is no such sequence.
+// table's schema if ours does not show the table. The increment is null if there is no such sequence. A column without a default
+// gets its values from the sequence that it owns, because the application calls nextval itself.
 const listGenerators = `SELECT r.n, a.attname, coalesce(s.seqrelid::regclass::text, u.name), s.seqincrement
-FROM ` + namedTables + ` JOIN pg_attribute a ON a.attrelid = r.oid AND NOT a.attisdropped AND (a.atthasdef OR a.attidentity <> '')
+FROM ` + namedTables + ` JOIN pg_attribute a ON a.attrelid = r.oid AND NOT a.attisdropped AND a.attnum > 0
 JOIN pg_type t ON t.oid = a.atttypid AND t.typcategory = 'N'
 CROSS JOIN LATERAL (SELECT objid, NULL::text FROM pg_depend
-  WHERE refclassid = 'pg_class'::regclass AND refobjid = r.oid AND refobjsubid = a.attnum AND deptype = 'i' AND a.attidentity <> ''
+  WHERE refclassid = 'pg_class'::regclass AND refobjid = r.oid AND refobjsubid = a.attnum AND classid = 'pg_class'::regclass
+    AND deptype IN ('a', 'i') AND NOT a.atthasdef
   UNION ALL SELECT coalesce(
     (SELECT min(p.refobjid) FROM pg_depend p WHERE p.classid = 'pg_attrdef'::regclass AND p.objid = d.oid
       AND p.refclassid = 'pg_class'::regclass AND p.refobjid <> r.oid),

@@ -14,6 +14,7 @@ import (
 	"seikan/engine/connector/jdbc/postgres/pgbinary"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -141,7 +142,11 @@ func conversion(s *dialect.Target, i int) printer {
 		return func(dst []byte, col arrow.Array, row int) ([]byte, error) {
 			return strconv.AppendFloat(dst, float64(col.(*array.Float32).Value(row)), 'g', -1, 64), nil
 		}
-	case (kind == record.Array || kind == record.Bytes) && textual.MatchString(to.Source):
+	case parsesTimes(from, *to) && kind == record.Bytes:
+		return timeText(bytesAsText(from, *to), *to)
+	case parsesTimes(from, *to):
+		return timeText(infallible(pgbinary.Printer(from.Type)), *to)
+	case (kind == record.Array || kind == record.Bytes) && !fit.PadsBytes(from) && textual.MatchString(to.Source):
 		return infallible(pgbinary.Printer(from.Type))
 	case kind == record.Bytes && !takesBytes(*to):
 		return bytesAsText(from, *to)

@@ -37,6 +37,7 @@ type finding struct {
 	relaxes bool // the step only lets the target accept more rows, so it is safe while changes are followed
 	stopgap bool // the step is only for that time
 	quiet   bool // the sides may only be spelled differently, so it is never reported
+	chosen  bool // it concerns the definition of an application's table, which a cutover does not report; see Filling
 	acts    bool // the target has a foreign key that may have changed rows which the source has kept
 	// awaited marks what Completion creates by other means. If that is an addition of the design, addition has its name.
 	awaited  bool
@@ -104,6 +105,7 @@ func (t *tableComparison) add(f finding) {
 	f.design = t.design
 	f.Table = t.table.Input.Table()
 	f.allowed = f.allowed && t.owned
+	f.chosen = !t.native && !t.owned && t.info != nil && f.Code != report.ColumnOmitted
 	t.findings = append(t.findings, f)
 }
 

@@ -61,7 +61,7 @@ func (c *Completion) ReviseAfterAdditions(ctx context.Context) error {
 		isExplained := g != nil && (f.listing || g.leavesOut(f.about))
 		awaitsDesign := f.design == nil && (f.listing || f.awaited)
 		isReported := isExplained || awaitsDesign
-		if !f.quiet && !isReported {
+		if !f.quiet && !f.chosen && !isReported {
 			c.Report(c.Comparison.difference(f))
 		}
 	}

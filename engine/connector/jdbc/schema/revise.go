@@ -31,7 +31,7 @@ type Comparison struct {
 // maxRounds limits how often steps may lead to further ones.
 const maxRounds = 5
 
-// Differences changes nothing. With pending, it leaves out what a Completion is going to remove.
+// Differences changes nothing. With pending, it leaves out what a Completion is going to remove or to accept.
 func (c *Comparison) Differences(ctx context.Context, pending bool) ([]report.Difference, error) {
 	findings, err := c.find(ctx)
 	if err != nil {
@@ -40,7 +40,7 @@ func (c *Comparison) Differences(ctx context.Context, pending bool) ([]report.Di
 	var out []report.Difference
 	for _, f := range findings {
 		removable := f.awaited || f.allowed && f.statements != nil
-		if !f.quiet && !(pending && removable) {
+		if !f.quiet && !(pending && (removable || f.chosen)) {
 			out = append(out, c.difference(f))
 		}
 	}

@@ -96,20 +96,20 @@ func (s *Table) CheckFits(info *dialect.TableInfo) error {
 			advice.Plain(s.Path), advice.Plain(strings.Join(missing, ", ")), advice.Plain(strings.Join(info.Schema.Names(), ", ")),
 			advice.Do(advice.Evolve, "set evolve_schema = true"), fit.InTransform)
 	}
-	if !s.Upserts() {
+	if !s.lacksKey(info) {
 		return nil
-	}
-	keys := fold(s.Names(s.Keys))
-	for _, k := range dialect.KeysOf(info.Schema) {
-		if slices.Equal(fold(k), keys) {
-			return nil
-		}
 	}
 	return advice.Errorf("table %s has no primary key or unique index on (%s), so rows cannot be upserted by it; "+
 		"create a unique index on these columns, %s, or %s to append the rows even if they repeat",
 		advice.Plain(s.Path), advice.Plain(strings.Join(s.Names(s.Keys), ", ")),
 		advice.Do(advice.ChooseKey, "name another in primary_keys").For(advice.Copy, "name another with --key"),
 		advice.Set("enable_upsert", "false"))
+}
+
+// lacksKey reports whether rows are upserted by a key that an existing table does not have.
+func (s *Table) lacksKey(info *dialect.TableInfo) bool {
+	key := fold(s.Names(s.Keys))
+	return s.Upserts() && !slices.ContainsFunc(dialect.KeysOf(info.Schema), func(k []string) bool { return slices.Equal(fold(k), key) })
 }
 
 // fold normalizes a list of columns for comparison, ignoring order and case.

@@ -33,6 +33,8 @@ type block struct {
 	begun    schema.Migration // nil until the definitions are read
 	replaced map[string]int64 // by JoinKey, the attempt that has replaced the tables that foreign keys link
 
+	filled sync.Map // the input tables for which isFilled is true
+
 	warnedOfDefaults, warnedOfRows sync.Once
 }
 

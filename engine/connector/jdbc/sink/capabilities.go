@@ -23,6 +23,7 @@ var (
 	_ plugin.CountedSink       = (*sink)(nil)
 	_ plugin.DataReplacer      = (*sink)(nil)
 	_ plugin.Dropper           = (*sink)(nil)
+	_ plugin.FillingSink       = (*sink)(nil)
 	_ plugin.GuaranteeReporter = (*sink)(nil)
 	_ plugin.InstantTarget     = (*sink)(nil)
 	_ plugin.JoinableSink      = (*sink)(nil)

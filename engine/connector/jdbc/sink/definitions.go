@@ -112,6 +112,9 @@ func (j *joined) prepareDefinitions(ctx context.Context, conn *sql.Conn, task pl
 	if err := j.checkApart(); err != nil {
 		return err
 	}
+	if err := j.findFilled(ctx, conn, task.Log); err != nil {
+		return err
+	}
 	migration, err := j.first.block.migration(ctx)
 	if err != nil || task.DryRun {
 		return err

@@ -23,7 +23,11 @@ func (s *sink) normalizedTexts() (out []alteration) {
 		parses := declared == "jsonb" || (declared == "json" && s.Dialect.Traits().ParsesJSON)
 		switch {
 		case declared == "uuid" && in.Content != record.UUID && slices.Contains(s.Keys, i):
-			out = append(out, s.alteration(i, failing(fit.TextTest(isCanonicalUUID).OnStrings()), report.ValuesChanged,
+			keeps := fit.TextTest(isCanonicalUUID)
+			if s.changesEngine() && strings.HasSuffix(in.Source, "char(32)") { // the digits alone, as frameworks store a UUID in MySQL
+				keeps = func(text []byte) bool { return !bytes.ContainsAny(text, "ABCDEF") }
+			}
+			out = append(out, s.alteration(i, failing(keeps.OnStrings()), report.ValuesChanged,
 				"strings are converted to UUIDs in this column, which drops their case and formatting",
 				"make it a text column to keep them"))
 		case parses && !s.IsParsedJSON(in):

@@ -203,7 +203,9 @@ func (p *preparation) inspect(
 	if err := s.markEmptyKeys(ctx, p.conn, info); err != nil {
 		return nil, err
 	}
-	s.ReportStoredTypes(info, p.task.Report)
+	if !s.isFilled() {
+		s.ReportStoredTypes(info, p.task.Report)
+	}
 	s.reportLocalForms(info, p.task.Report)
 	s.reportDiscards(ctx, p.conn, info, p.task)
 	return info, s.reportLooseKey(ctx, p.conn, info, p.task.Report)

@@ -33,6 +33,9 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	w.Name = "table " + path.String()
 	w.Block = &conf.Node{Kind: conf.Object, Pos: opts.Pos()}
 	w.Zone = s.c.Zone()
+	if traits := s.Dialect.Traits(); traits.Typed && s.Dialect.Abilities().Native != nil {
+		w.System = traits.System
+	}
 	for _, o := range connection.Options {
 		for _, key := range append([]string{o.Key}, o.Aliases...) {
 			if f := opts.Raw().Lookup(key); f != nil && o.NoEffect == "" && w.Block.Get(o.Key) == nil {

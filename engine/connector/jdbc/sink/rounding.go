@@ -74,7 +74,9 @@ func (s *sink) roundingTest(i int, declared string, p fit.Precision) *narrowColu
 	exact := p.Test(in.Type)
 	if s.parsesBytes(in, p) {
 		test := p.TextTest()
-		exact = func(values arrow.Array, row int) bool { return test(values.(*array.Binary).Value(row)) }
+		exact = func(values arrow.Array, row int) bool {
+			return test(fit.TextOfBytes(in, values.(*array.Binary).Value(row)))
+		}
 	}
 	if exact == nil {
 		return nil

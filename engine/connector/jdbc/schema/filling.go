@@ -1,0 +1,127 @@
+package schema
+
+import (
+	"context"
+	"database/sql"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// Only an application knows which types it expects in another engine. So between engines, a table that the copy has not created is
+// taken to be the application's: the copy fills it, and does not report how it is defined.
+
+// Filling divides the targets of a copy between engines. Those that an unfinished copy has created are in neither part.
+type Filling struct {
+	Filled  map[*Table]*dialect.TableInfo // the tables of the application
+	Missing []*Table
+
+	tables []*Table
+}
+
+// ReadFilling describes tables of one database. There must be at least one.
+func ReadFilling(ctx context.Context, conn *sql.Conn, tables []*Table) (*Filling, error) {
+	d := tables[0].Dialect
+	infos, err := dialect.DescribeAll(ctx, conn, d, PathsOf(tables))
+	if err != nil {
+		return nil, err
+	}
+	created, err := ReadCreated(ctx, conn, d)
+	if err != nil {
+		return nil, err
+	}
+	f := &Filling{Filled: map[*Table]*dialect.TableInfo{}, tables: tables}
+	for i, s := range tables {
+		if infos[i] == nil {
+			f.Missing = append(f.Missing, s)
+		} else if !created.HasTable(s.Path) {
+			f.Filled[s] = infos[i]
+		}
+	}
+	return f, nil
+}
+
+// Survey returns all but WithRows. inSource has all tables of the source's database. evolves says that the job adds missing columns.
+func (f *Filling) Survey(ctx context.Context, conn *sql.Conn, inSource []string, evolves bool) (*plugin.Filling, error) {
+	d := f.tables[0].Dialect
+	inventory, err := dialect.ReadInventory(ctx, conn, d, PathsOf(f.tables), true)
+	if err != nil {
+		return nil, err
+	}
+	out := &plugin.Filling{Unfit: f.unfit(evolves)}
+	keys, err := d.Abilities().Native.ForeignKeys(ctx, conn, PathsOf(f.tables))
+	if err != nil {
+		return nil, err
+	}
+	out.Linked = slices.ContainsFunc(keys, func(k dialect.ForeignKey) bool { return k.From != dialect.Outside && k.To != dialect.Outside })
+	for _, s := range f.Missing {
+		out.OnlySource = append(out.OnlySource, s.Input.Table())
+	}
+	known := map[string]bool{}
+	for _, name := range inSource {
+		known[strings.ToLower(name)] = true
+	}
+	for _, s := range f.tables {
+		known[strings.ToLower(s.Path.Table)] = true
+	}
+	var stored []record.TablePath
+	for _, name := range inventory.Stored {
+		path, err := record.ParseTablePath(name, d.Traits().SchemaFirst)
+		if err != nil { // no job can name the table
+			continue
+		}
+		stored = append(stored, path)
+		if !known[strings.ToLower(name)] && !known[strings.ToLower(path.Table)] {
+			out.OnlyTarget = append(out.OnlyTarget, name)
+		}
+	}
+	out.LooseSequences, err = looseSequences(ctx, conn, d, stored, inventory.Types)
+	return out, err
+}
+
+// unfit returns the tables of the application that CheckFits is going to refuse.
+func (f *Filling) unfit(evolves bool) (out []plugin.UnfitTable) {
+	for _, s := range f.tables {
+		info := f.Filled[s]
+		if info == nil {
+			continue
+		}
+		t := plugin.UnfitTable{Table: s.Input.Table()}
+		for i, name := range s.Columns {
+			if !evolves && s.StoredColumn(info, i) == nil {
+				t.Columns = append(t.Columns, name)
+			}
+		}
+		if s.lacksKey(info) {
+			t.Key = s.Names(s.Keys)
+		}
+		if t.Columns != nil || t.Key != nil {
+			out = append(out, t)
+		}
+	}
+	return out
+}
+
+// looseSequences returns the sequences among some types that AdvanceSequences finds for none of the tables.
+func looseSequences(
+	ctx context.Context, conn *sql.Conn, d dialect.Dialect, tables []record.TablePath, types []dialect.NamedType,
+) (names []string, _ error) {
+	sequences := slices.DeleteFunc(types, func(t dialect.NamedType) bool { return t.Kind != dialect.Sequence })
+	if len(sequences) == 0 {
+		return nil, nil
+	}
+	advances, err := d.Abilities().Native.Advances(ctx, conn, tables, func(int, string) (*int64, bool) { return nil, true })
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range sequences {
+		about := "value of " + t.About()
+		if !slices.ContainsFunc(advances, func(o dialect.Object) bool { return o.About == about }) {
+			names = append(names, t.Name)
+		}
+	}
+	return names, nil
+}
