@@ -194,9 +194,9 @@ func TestADjangoApplicationChangesItsEngine(t *testing.T) {
 	source, target := newDatabase(t, "mysql", ""), newDatabase(t, "postgres", "")
 	filled := s.start(source, "migrate", "edit")
 	s.release++
-	target.run(s.run(target, "migrate", "create_subscribers", "print_flush"))
+	s.run(target, "migrate", "create_subscribers")
 	filled()
-	args := []string{"copy", source.url, target.url, "--follow", "--exclude", "wagtailsearch_indexentry"}
+	args := []string{"copy", source.url, target.url, "--follow", "--replace", "--exclude", "wagtailsearch_indexentry"}
 	dump, _ := s.move(source, args, "0003_site", "createsuperuser --noinput --username ann --email ann@example.com",
 		"makemigrations --noinput --name site home", "migrate", "edit", "edit")
 	s.check(target, dump, "update_index")

@@ -52,11 +52,6 @@ def browse():
     assert not any(Page.find_problems()), Page.find_problems()
 
 
-def print_flush():
-    """Prints the statements that delete the rows which the migrations have inserted."""
-    call_command("sqlflush")
-
-
 def dump():
     """Prints all objects but the search index, whose columns depend on the database."""
     text = io.StringIO()
@@ -65,7 +60,7 @@ def dump():
 
 
 for step in sys.argv[1:]:
-    if step in ("print_flush", "edit", "create_subscribers", "browse", "dump"):
+    if step in ("edit", "create_subscribers", "browse", "dump"):
         globals()[step]()
     else:
         call_command(*step.split(), stdout=sys.stderr)
