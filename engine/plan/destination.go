@@ -54,6 +54,7 @@ func findDestinations(plan *Plan) {
 					byName[similar] = append(byName[similar], d)
 				}
 				d.Tables++
+				t.destination = d
 				if !slices.Contains(d.Pipelines, p.ID) {
 					d.Pipelines = append(d.Pipelines, p.ID)
 				}

@@ -125,7 +125,8 @@ type SinkTable struct {
 	// Values says what the engine does with values that do not fit the target.
 	Values adjust.Policy
 
-	key plugin.Key // of the rows
+	key         plugin.Key   // of the rows
+	destination *Destination // even if it is not compared
 }
 
 // File returns the job file from which the plan was built.

@@ -137,6 +137,9 @@ func (j Job) Has(f release.Feature) bool {
 	return j.OldestRelease == "" || f.In(j.OldestRelease)
 }
 
+// Swaps reports, for a sink, whether the job may replace its target by a new copy of the source's table while it runs.
+func (j Job) Swaps() bool { return j.Mirror && j.Captured && !j.History && j.Has(release.Swaps) }
+
 // InstantZone returns the record.Meaning.Zone for instants that a source has always shown as the local times of UTC. It
 // is nil while the cluster has nodes that would write them as local times.
 func (j Job) InstantZone() *time.Location {

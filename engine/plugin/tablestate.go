@@ -128,11 +128,21 @@ type TableRenamer interface {
 	RenamesTarget() bool
 }
 
-// Clearer is a Pruner whose writer applies record.Clear even to a target without a key.
+// Clearer is a Pruner whose writer empties or swaps even a target without a key, see record.TableAction.Targets.
 type Clearer interface {
 	Pruner
-	// Clearable identifies the target table and its server. It returns "" if other tables of the job have the same target.
+	// Clearable identifies the target table and its server. It returns "" if the job may not replace all of its rows.
 	Clearable() string
+	// SwapObstacle returns why a staging table cannot take the place of the target now. It changes nothing.
+	SwapObstacle(ctx context.Context) (Obstacle, error)
+}
+
+// ClearableNames returns Clearable for each of some targets.
+func ClearableNames(targets []Clearer) (names []string) {
+	for _, target := range targets {
+		names = append(names, target.Clearable())
+	}
+	return names
 }
 
 // SchemalessSink is a Sink whose target may have no columns to alter. After a schema change that would alter existing rows,

@@ -7,9 +7,8 @@ import "context"
 type Targets interface {
 	// Prunes returns the names of the targets of a table if all of them are Pruners that get no rows of other tables, else nil.
 	Prunes(table string) []string
-	// EmptyTargets returns a record.TableAction.Targets if all targets of a table are Clearers that are known to have no rows now,
-	// else "". It asks their servers.
-	EmptyTargets(ctx context.Context, table string) string
+	// Clearers returns the targets of a table if all of them are Clearable and get no rows of other tables, else nil.
+	Clearers(table string) []Clearer
 	// Shares reports whether a target of a table is a Pruner that is Shared, and no SchemalessSink, so that another table may alter
 	// its columns.
 	Shares(table string) bool
@@ -44,12 +43,12 @@ func (t Task) Targets() Targets {
 
 type noTargets struct{}
 
-func (noTargets) Prunes(string) []string                      { return nil }
-func (noTargets) EmptyTargets(context.Context, string) string { return "" }
-func (noTargets) Shares(string) bool                          { return false }
-func (noTargets) Schemaless(string) bool                      { return false }
-func (noTargets) ReplacesRows(string) bool                    { return false }
-func (noTargets) Renames(string) bool                         { return false }
-func (noTargets) Omitted(string) []string                     { return nil }
-func (noTargets) Masked(string) bool                          { return false }
-func (noTargets) Replaces(context.Context) bool               { return false }
+func (noTargets) Prunes(string) []string        { return nil }
+func (noTargets) Clearers(string) []Clearer     { return nil }
+func (noTargets) Shares(string) bool            { return false }
+func (noTargets) Schemaless(string) bool        { return false }
+func (noTargets) ReplacesRows(string) bool      { return false }
+func (noTargets) Renames(string) bool           { return false }
+func (noTargets) Omitted(string) []string       { return nil }
+func (noTargets) Masked(string) bool            { return false }
+func (noTargets) Replaces(context.Context) bool { return false }

@@ -65,7 +65,8 @@ type TableAction struct {
 	Pass  int        `json:"pass,omitempty"` // identifies a resync of the table, see Batch.Pass
 	// Former is, for Join, the name that the table had before in the same schema or database. It may be empty.
 	Former string `json:"former,omitempty"`
-	// Targets is, for Clear, set if the job has found targets empty that it could not otherwise delete from. It identifies them.
+	// Targets identifies targets that are plugin.Clearers. With BeginPass and EndPass, it makes the pass a swap: its rows go to a
+	// staging table, which replaces the target at the end. With Clear, it says that the job has written all rows of the targets.
 	Targets string `json:"targets,omitempty"`
 }
 

@@ -32,6 +32,24 @@ func TestChangesArriveInClickHouse(t *testing.T) {
 		t.Parallel()
 		interruptKeylessCopy(t, newServer(t, "postgres", "keyless_c"), clickHouse{address: address, name: "keyless"})
 	})
+	t.Run("swap", func(t *testing.T) {
+		t.Parallel()
+		swapKeyless(t, "postgres", target(t, "", "swapped"), seeds.Plus([]string{"switch.after"}, swapPoints...))
+	})
+	t.Run("swap_from_mysql", func(t *testing.T) {
+		seeds.Variation(t)
+		t.Parallel()
+		swapKeyless(t, "MySQL", target(t, "", "swapped_mysql"), []string{"swap.read"})
+	})
+	t.Run("swap_beside_foreign_rows", func(t *testing.T) {
+		t.Parallel()
+		swapOnlyOwnTargets(t, clickHouse{address: address, name: "owners"})
+	})
+	t.Run("swap_forbidden", func(t *testing.T) {
+		seeds.Variation(t)
+		t.Parallel()
+		neverSwap(t, address)
+	})
 	t.Run("guide", func(t *testing.T) {
 		seeds.Variation(t)
 		t.Parallel()

@@ -37,6 +37,11 @@ func TestChangesArriveInIceberg(t *testing.T) {
 		t.Parallel()
 		alterBeforeFirstCheckpoint(t, newServer(t, "MySQL", "early_i"), target(t, "", ""), "savemode.after", true)
 	})
+	t.Run("swap", func(t *testing.T) {
+		seeds.Variation(t)
+		t.Parallel()
+		swapKeyless(t, "postgres", target(t, "", ""), []string{"iceberg.committed", "swap.read", "switch.before"})
+	})
 	t.Run("renamed_with_uncommitted_work", func(t *testing.T) {
 		t.Parallel()
 		renameBeforeCommit(t, newServer(t, "postgres", "renamed"), target(t, "", ""))

@@ -53,6 +53,9 @@ func eachStoreStream(t *testing.T, start func(*testing.T) store) {
 		t.Run("one_server", func(t *testing.T) {
 			to := start(t)
 			t.Run("one_command", func(t *testing.T) { mirrorAndRepair(t, to) })
+			if to.name == "Elasticsearch" {
+				t.Run("swap", func(t *testing.T) { swapIndexes(t, to) })
+			}
 			sqlFeedsKeepMeaning(t, "postgres", to.address, to.target)
 			if to.asSource != nil {
 				to.asSource(t)

@@ -41,7 +41,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 		return nil, err
 	}
 	path := record.TablePath{Database: opts.String("database"), Table: cmp.Or(opts.String("table"), table.Path.Table)}
-	c := warehouse.Config{Path: path, Types: types,
+	c := warehouse.Config{Path: path, Types: types, LoadsAreFinal: true,
 		CreatesInstants: true, KeyHint: keyHint, UpsertHint: "set primary_key and support_upsert = true"}
 	for name := range strings.FieldsFuncSeq(opts.String("primary_key"), func(r rune) bool { return r == ',' }) {
 		name = strings.Trim(name, " `")

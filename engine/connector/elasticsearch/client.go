@@ -125,13 +125,19 @@ func (c *client) datasets(ctx context.Context, index string) (all []plugin.Datas
 }
 
 func connect(ctx context.Context, job plugin.Job, opts *option.Values, search string) (found plugin.Connection, err error) {
-	var indexes map[string]any
+	var indexes map[string]definition
 	c, err := newClient(job, opts)
 	if err == nil {
 		found.System, err = c.system(ctx)
 	}
 	if err == nil {
 		err = c.call(ctx, "GET", "/*/_alias", nil, &indexes)
+	}
+	for name, index := range indexes { // the name of such an index changes with each swap
+		if alias := stagedIndex.ReplaceAllString(name, ""); index.Aliases[alias] != nil {
+			delete(indexes, name)
+			indexes[alias] = definition{}
+		}
 	}
 	found.Option = "index"
 	found.List(slices.DeleteFunc(slices.Collect(maps.Keys(indexes)), func(name string) bool { return strings.HasPrefix(name, ".") || !plugin.MatchesSearch(name, search) }))

@@ -28,7 +28,11 @@ func keyOf(index, id string) string { return index + "/" + id }
 
 // bind is bulk.Sink.Bind.
 func (s *sink) bind(ctx context.Context, task plugin.Task, b *record.Batch) (bulk.Encoder, error) {
-	indexOf, err := s.indexTemplate().Bind(b)
+	index, err := s.indexTemplate(ctx, task, b.Pass)
+	if err != nil {
+		return nil, err
+	}
+	indexOf, err := index.Bind(b)
 	if err != nil {
 		return nil, retry.Permanent(err)
 	}

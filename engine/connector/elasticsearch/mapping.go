@@ -44,6 +44,8 @@ type meta struct {
 	JSON []string `json:"seikan_json,omitempty"`
 	// Instants lists the Columns whose timestamps are instants in UTC. A Copy has the list even if it is empty.
 	Instants []string `json:"seikan_instants,omitzero"`
+	// Outdated lists the fields whose columns have another type by now, see swap.go.
+	Outdated []string `json:"seikan_outdated,omitempty"`
 	// Copy indicates that the sink created the index as a copy of another, with encoding.whole.
 	Copy bool `json:"seikan_copy,omitempty"`
 }

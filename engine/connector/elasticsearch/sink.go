@@ -28,7 +28,8 @@ type sink struct {
 	index, id bulk.Template
 	keys      []string
 	delimiter string
-	staging   atomic.Pointer[string] // see begin
+	staging   atomic.Pointer[string]    // see begin
+	swapping  atomic.Pointer[passIndex] // see swapIndex
 	merge     bool
 	exactOnly bool // rounding = REJECT
 	layouts   layouts
@@ -69,6 +70,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	s.Sink = bulk.Sink{Server: c.hosts[0].Host, Name: s.target.name, MaxRows: int(opts.Int("max_batch_size")),
 		Bind: s.bind, Open: bulk.SendFunc(c.bulk).Open}
 	s.Begin = s.begin
+	s.target.aliased = func() bool { return s.MaySwap() && !s.Recreates() } // a streaming job cannot drop an alias
 	if opts.Given("max_retry_count") {
 		s.Retry = &retry.Policy{First: 200 * time.Millisecond, Max: 10 * time.Second, Attempts: int(opts.Int("max_retry_count")) + 1}
 	}

@@ -121,12 +121,16 @@ func (s *sink) begin(ctx context.Context, task plugin.Task) error {
 	return err
 }
 
-// indexTemplate returns the names of the indexes that get the rows.
-func (s *sink) indexTemplate() bulk.Template {
+// indexTemplate returns the names of the indexes that get the rows of a pass, which may be 0.
+func (s *sink) indexTemplate(ctx context.Context, task plugin.Task, pass int) (bulk.Template, error) {
 	if name := s.staging.Load(); name != nil && *name != "" {
-		return bulk.Template{*name}
+		return bulk.Template{*name}, nil
 	}
-	return s.index
+	name, err := s.swapIndex(ctx, task, pass)
+	if name != "" {
+		return bulk.Template{name}, nil
+	}
+	return s.index, err
 }
 
 // StagingPrefix lacks "new", because the index keeps its name after the switch.
@@ -211,7 +215,11 @@ func (t *target) createStaging(ctx context.Context, name string, recreate bool) 
 		settings := maps.Clone(old.Settings)
 		maps.DeleteFunc(settings, func(setting string, _ any) bool { return beginsWithAny(setting, ownSettings) })
 		settings[hiddenSetting] = true
-		err = t.call(ctx, "PUT", indexPath(name), object{"settings": settings, "mappings": old.Mappings}, nil)
+		var renewed json.RawMessage
+		if renewed, err = t.renewedMapping(ctx, old); err != nil {
+			return err
+		}
+		err = t.call(ctx, "PUT", indexPath(name), object{"settings": settings, "mappings": renewed}, nil)
 	}
 	if err != nil {
 		return err
@@ -224,7 +232,8 @@ func (t *target) createStaging(ctx context.Context, name string, recreate bool) 
 	if err != nil {
 		return err
 	}
-	if !recreate && !sameJSON(old.Mappings, created.Mappings) {
+	keepsMapping := !recreate && len(old.mapping().Meta.Outdated) == 0
+	if keepsMapping && !sameJSON(old.Mappings, created.Mappings) {
 		return retry.Permanent(errors.New("an index template would change the mapping"))
 	}
 	return t.tryPrivileges(ctx, old, name)

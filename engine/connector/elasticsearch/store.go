@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -34,7 +36,8 @@ func (s *sink) facts(table *record.Schema, opts *option.Values) bulk.Facts {
 		return f
 	}
 	f.Store = s.target
-	f.Alter = s.target.alter
+	f.Alter = s.alter
+	f.Swap = s.swap
 	f.Misses = s.target.misses
 	return f
 }
@@ -70,7 +73,8 @@ func (t *target) misses(ctx context.Context) *report.Difference {
 }
 
 // alter maps the new columns, if the sink has made the mapping. A field that is mapped already cannot get another type.
-func (t *target) alter(ctx context.Context, task plugin.Task, change *record.SchemaChange) error {
+func (s *sink) alter(ctx context.Context, task plugin.Task, change *record.SchemaChange) error {
+	t := s.target
 	var indexes map[string]struct{ Mappings mapping }
 	err := t.call(ctx, "GET", indexPath(t.name)+"/_mapping", nil, &indexes)
 	if endpoint.Status(err) == http.StatusNotFound {
@@ -95,31 +99,65 @@ func (t *target) alter(ctx context.Context, task plugin.Task, change *record.Sch
 		wanted.Meta.Columns[i][1] = present.keptForm(t.table.Columns[t.table.Index(recorded[0])], false).Type.Text()
 	}
 	existing := field{Properties: present.Properties}
+	outdated := t.outdatedFields(present, wanted)
+	wanted.Meta.Outdated = present.Meta.Outdated
+	for _, c := range change.Changes { // the user may have chosen the types of other fields
+		if name := c.Column.Name; outdated[name] != "" && !slices.Contains(wanted.Meta.Outdated, name) {
+			wanted.Meta.Outdated = append(wanted.Meta.Outdated, name)
+		}
+	}
 	added := slices.DeleteFunc(wanted.Meta.JSON, func(name string) bool {
 		_, found := existing.find(name)
 		return found || slices.Contains(present.Meta.JSON, name)
 	})
 	wanted.Meta.JSON = slices.Concat(present.Meta.JSON, added)
-	for name, f := range wanted.Properties {
-		mapped, found := existing.find(name)
-		if !found {
-			continue
+	maps.DeleteFunc(wanted.Properties, func(name string, _ field) bool {
+		_, found := existing.find(name)
+		return found
+	})
+	if err := t.call(ctx, "PUT", indexPath(t.name)+"/_mapping", wanted, nil); err != nil || len(outdated) == 0 {
+		return err
+	}
+	swaps, err := s.needsSwap(ctx)
+	if err != nil {
+		return err
+	}
+	for name, kept := range outdated {
+		remedy := "submit the job again with schema_save_mode = RECREATE_SCHEMA"
+		if swaps && slices.Contains(wanted.Meta.Outdated, name) {
+			if change.Disposable { // the swap follows
+				continue
+			}
+			remedy = resyncTable
 		}
-		delete(wanted.Properties, name)
-		wasText := slices.Contains(present.Meta.Columns, [2]string{name, record.Of(record.String).Text()})
-		stillText := wasText && t.table.Columns[t.table.Index(name)].Type.Kind == record.String // whatever its content is
-		if kept := cmp.Or(mapped.Type, "object"); kept != cmp.Or(f.Type, "object") && !stillText {
-			task.Report(report.Difference{
-				Code:    report.SchemaDiffers,
-				Table:   change.After.Table(),
-				Column:  name,
-				Cause:   "the column has another type, and the index keeps searching its field as " + kept,
-				Remedy:  "submit the job again with schema_save_mode = RECREATE_SCHEMA",
-				Example: t.name,
-			})
+		task.Report(report.Difference{
+			Code:    report.SchemaDiffers,
+			Table:   change.After.Table(),
+			Column:  name,
+			Cause:   "the column has another type, and the index keeps searching its field as " + kept,
+			Remedy:  remedy,
+			Example: t.name,
+		})
+	}
+	return nil
+}
+
+var resyncTable = advice.Define("%s", advice.Do(advice.Resync, "resync the table"))
+
+// outdatedFields returns, by name, the present types of the fields that a new index would map otherwise.
+func (t *target) outdatedFields(present, wanted mapping) map[string]string {
+	outdated := map[string]string{}
+	for _, c := range t.table.Columns {
+		mapped, found := field{Properties: present.Properties}.find(c.Name)
+		wasText := slices.Contains(present.Meta.Columns, [2]string{c.Name, record.Of(record.String).Text()})
+		stillText := wasText && c.Type.Kind == record.String // whatever its content is
+		f, typed := wanted.Properties[c.Name]
+		stillJSON := !typed && slices.Contains(present.Meta.JSON, c.Name)
+		if kept := cmp.Or(mapped.Type, "object"); found && kept != cmp.Or(f.Type, "object") && !stillText && !stillJSON {
+			outdated[c.Name] = kept
 		}
 	}
-	return t.call(ctx, "PUT", indexPath(t.name)+"/_mapping", wanted, nil)
+	return outdated
 }
 
 // CountTarget implements plugin.CountedSink.

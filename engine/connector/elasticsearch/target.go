@@ -30,6 +30,9 @@ type target struct {
 	perRow    bool     // the name depends on the rows, and the server creates the indexes
 	exclusive bool     // see bulk.Exclusive
 	idColumns []string // the columns that make up the ID of a document
+
+	aliased func() bool // whether Create makes an alias; it may be nil
+	alias   string      // that create gives the index, or ""
 }
 
 func (t *target) Dataset(ctx context.Context) plugin.Dataset { return t.datasets(ctx, t.name)[0] }
@@ -46,7 +49,14 @@ func (t *target) Describe(ctx context.Context) (exists, hasRows bool, err error)
 	return true, result.Count > 0, err
 }
 
-func (t *target) Create(ctx context.Context) error { return t.create(ctx, nil) }
+func (t *target) Create(ctx context.Context) error {
+	if t.aliased != nil && t.aliased() {
+		if created, err := t.createAliased(ctx); created || err != nil {
+			return err
+		}
+	}
+	return t.create(ctx, nil)
+}
 
 // create makes the index with some flat settings, and adds a mapping only if no index template has supplied one.
 func (t *target) create(ctx context.Context, settings object) error {
@@ -101,6 +111,9 @@ func (t *target) createEmpty(ctx context.Context, settings, copied object) (isNe
 	if len(all) > 0 {
 		body = object{"settings": all}
 	}
+	if t.alias != "" {
+		body = object{"settings": all, "aliases": object{t.alias: object{}}}
+	}
 	switch err := t.call(ctx, "PUT", indexPath(t.name), body, nil); {
 	case err == nil:
 		return true, nil
@@ -138,7 +151,7 @@ func (t *target) announceSubfields(created mapping) {
 	}
 	if names != nil {
 		t.log.Warn("a date field compares milliseconds; search its subfield nanos for all digits of the times since 1970",
-			"index", t.name, "fields", strings.Join(names, ", "))
+			"index", cmp.Or(t.alias, t.name), "fields", strings.Join(names, ", "))
 	}
 }
 

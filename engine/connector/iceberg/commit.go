@@ -33,6 +33,7 @@ type step struct {
 	ID           string              `json:"id,omitempty"`             // begins the names of its files
 	Table        string              `json:"table,omitempty"`          // UUID
 	LastColumnID int                 `json:"last_column_id,omitempty"` // the columns up to this one are backfilled first
+	Pass         int                 `json:"pass,omitempty"`           // of appended rows, see record.Batch.Pass
 	Action       *record.TableAction `json:"action,omitempty"`
 }
 

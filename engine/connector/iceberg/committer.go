@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/iceberg/catalog"
+	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
@@ -123,6 +124,9 @@ func (c *committer) applyRun(ctx context.Context, e *table.Edit, first step, cha
 	if first.Action != nil {
 		return resync.act(ctx, *first.Action)
 	}
+	if held, err := resync.hold(ctx, first); held || err != nil {
+		return err
+	}
 	err := c.alter(e).backfill(ctx, first.LastColumnID)
 	if err == nil && first.Log != nil {
 		err = e.Merge(ctx, changes, c.equality)
@@ -146,7 +150,12 @@ func adopt(ctx context.Context, t *catalog.Table, s step) error {
 	if err := t.Files.Remove(ctx, workDir(t)+"/"+s.ID+intentSuffix); err != nil {
 		return err
 	}
-	for _, f := range s.Files {
+	return checkPrepared(ctx, t, s.Files)
+}
+
+// checkPrepared fails if one of some files that are not part of the table yet is missing.
+func checkPrepared(ctx context.Context, t *catalog.Table, files []*datafile.File) error {
+	for _, f := range files {
 		if found, err := t.Files.Exists(ctx, f.Path); !found {
 			return cmp.Or(err, retry.Permanent(fmt.Errorf("the prepared file %s is missing: it was removed as an orphan, or the nodes do not share the directory; start a new job", f.Path)))
 		}

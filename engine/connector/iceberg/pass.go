@@ -4,9 +4,14 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 
+	"seikan/engine/connector/iceberg/catalog"
+	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -15,6 +20,8 @@ const passProperty = "seikan.resync."
 
 // pass keeps the key logs that are committed during a resync. At its end, the rows whose keys are in none of them are deleted.
 // Sequence numbers could not tell these rows, because compaction changes them.
+//
+// A swap keeps its data files instead. At its end, one snapshot replaces all files of the table by them.
 type pass struct {
 	edit     *table.Edit
 	property string
@@ -23,6 +30,7 @@ type pass struct {
 type passState struct {
 	Number  int             `json:"number"`
 	Changes []table.Changes `json:"changes"`
+	Swap    bool            `json:"swap,omitempty"`
 }
 
 // take returns the state, or nil outside a pass, and removes it from the table.
@@ -54,10 +62,77 @@ func (p pass) record(ctx context.Context, changes []table.Changes) error {
 		p.discard(changes)
 		return err
 	}
+	if state.Swap { // that was never ended, because its table left the job
+		p.discard(changes)
+		return p.put(ctx, state)
+	}
 	for _, c := range changes {
 		state.Changes = append(state.Changes, table.Changes{Log: c.Log, Key: c.Key})
 	}
 	return p.put(ctx, state)
+}
+
+// hold keeps the files of a step out of the table if they belong to its swap, and reports whether they do.
+func (p pass) hold(ctx context.Context, s step) (bool, error) {
+	if s.Pass == 0 {
+		return false, nil
+	}
+	state, err := p.take(ctx)
+	if state == nil || err != nil {
+		return false, err
+	}
+	held := state.Swap && state.Number == s.Pass
+	if held {
+		state.Changes = append(state.Changes, s.Changes)
+	}
+	return held, p.put(ctx, state)
+}
+
+// endSwap replaces the rows of the table by those that a swap has held if it is complete, and otherwise discards them.
+func (p pass) endSwap(ctx context.Context, state *passState, complete bool) error {
+	var files []*datafile.File
+	for _, c := range state.Changes {
+		files = append(files, c.Files...)
+	}
+	if !complete {
+		for _, f := range files {
+			p.edit.DiscardLater(f.Path)
+		}
+		return nil
+	}
+	if err := checkPrepared(ctx, p.edit.Table, files); err != nil {
+		return err
+	}
+	if err := p.edit.Clear(ctx); err != nil {
+		return err
+	}
+	p.edit.Add(files...)
+	failpoint.Point("switch.before")
+	return nil
+}
+
+// Clearable implements plugin.Clearer.
+func (s *sink) Clearable() string {
+	if s.Shared() || !s.job.Swaps() {
+		return ""
+	}
+	name := s.address + "/" + s.name.String()
+	if s.branch != catalog.MainBranch {
+		name += "@" + s.branch
+	}
+	return name
+}
+
+// SwapObstacle implements plugin.Clearer.
+func (s *sink) SwapObstacle(ctx context.Context) (plugin.Obstacle, error) {
+	t, err := s.load(ctx)
+	if errors.Is(err, catalog.ErrNotFound) {
+		return plugin.Obstacle{}, retry.Permanent(err)
+	}
+	if err == nil && (s.Key() != nil || len(t.Schema().IdentifierFieldIDs) > 0) {
+		return plugin.Obstacle{Reason: "the target has a key that the table lacks", Remedy: plugin.ReplaceByHand}, nil
+	}
+	return plugin.Obstacle{}, err
 }
 
 func (p pass) discard(changes []table.Changes) {
@@ -79,6 +154,8 @@ func (p pass) act(ctx context.Context, action record.TableAction) error {
 	case state == nil:
 	case action.Kind != record.BeginPass && state.Number != action.Pass: // the action is repeated after the next pass has begun
 		return p.put(ctx, state)
+	case state.Swap:
+		err = p.endSwap(ctx, state, action.Kind == record.EndPass)
 	case action.Kind == record.EndPass:
 		err = p.edit.Retain(ctx, state.Changes)
 		fallthrough
@@ -87,6 +164,9 @@ func (p pass) act(ctx context.Context, action record.TableAction) error {
 	}
 	if action.Kind != record.BeginPass {
 		return err
+	}
+	if action.Targets != "" {
+		return p.put(ctx, &passState{Number: action.Pass, Swap: true})
 	}
 	if found, err := p.edit.HasFiles(ctx); !found { // there will be nothing to delete
 		return err

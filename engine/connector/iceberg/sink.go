@@ -52,6 +52,7 @@ type block struct {
 }
 
 var (
+	_ plugin.Clearer           = (*sink)(nil)
 	_ plugin.CountedSink       = (*sink)(nil)
 	_ plugin.DataReplacer      = (*sink)(nil)
 	_ plugin.GuaranteeReporter = (*sink)(nil)

@@ -155,6 +155,9 @@ func (w *writer) write(ctx context.Context, input int, b *record.Batch) error {
 	if err != nil {
 		return err
 	}
+	if key == nil {
+		o.open.Pass = b.Pass // a checkpoint separates passes
+	}
 	columns, err := bound.arrange(rows)
 	if err != nil {
 		return err

@@ -37,6 +37,9 @@ var DeliveredPoints = []string{"row.complete.after", "commit.before", "commit.af
 // SwitchPoints surround the step in which a staging table takes the place of its target.
 var SwitchPoints = []string{"switch.before", "switch.after"}
 
+// SwapPoints follow the creation of a mirror's staging table, and each batch that is read for it.
+var SwapPoints = []string{"swap.staged", "swap.read"}
+
 // RestorePoints are the failpoints of a node that forms a cluster from a backup, in order.
 var RestorePoints = []string{"restored.before", "restored.after", "adopt.before", "adopt.after"}
 

@@ -33,6 +33,7 @@ func TestEveryFailpointIsListedAndUsed(t *testing.T) {
 		}
 	}
 	listed := slices.Concat(failpoint.Points, failpoint.MasterPoints, failpoint.HistoryPoints, failpoint.RestorePoints,
+		failpoint.SwapPoints,
 		failpoint.SwitchPoints, failpoint.JoinPoints, failpoint.SeatPoints, failpoint.DeliveredPoints, failpoint.SavedPoints,
 		failpoint.KeyPoints, failpoint.HivePoints, failpoint.ClickHousePoints, failpoint.IcebergPoints)
 	for _, p := range listed {

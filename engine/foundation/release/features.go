@@ -8,8 +8,8 @@ func (f Feature) In(release string) bool { return Includes(release, string(f)) }
 
 // The features of 0.4.0.
 const (
-	// KeylessReloads reloads tables without a primary key whose rows were appended.
-	KeylessReloads Feature = "0.4.0"
+	// Swaps lets a mirror load a table into a staging target, and gives new search mirrors an alias for that.
+	Swaps Feature = "0.4.0"
 	// SealedState encrypts the state of jobs with masks.
 	SealedState Feature = "0.4.0"
 	// UTCInstants marks the instants that a source shows as local times of UTC.

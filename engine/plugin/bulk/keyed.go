@@ -47,6 +47,8 @@ type Facts struct {
 	// BeforePass deletes or reports the records that a resync would miss, although it prunes. The resync then writes every
 	// row of the table. BeforePass may be repeated, and may be nil.
 	BeforePass func(ctx context.Context, task plugin.Task) error
+	// Swap applies an action by means of a staging target, and reports whether it has. It may be repeated, and may be nil.
+	Swap func(ctx context.Context, task plugin.Task, action record.TableAction) (bool, error)
 	// Misses returns why updates and deletes may miss their records at present, or nil. It may be nil.
 	Misses func(ctx context.Context) *report.Difference
 }
@@ -119,6 +121,9 @@ func (k *Keyed) Prunable() string {
 
 // Mirrors reports whether the first copy of the table deletes the records that the source lacks.
 func (k *Keyed) Mirrors() bool { return k.job.Mirror && k.job.Captured && k.Prunable() != "" }
+
+// MaySwap reports whether the job may replace the whole target while it runs.
+func (k *Keyed) MaySwap() bool { return k.exclusive && !k.shared && k.job.Swaps() }
 
 // CountRows implements plugin.Pruner.
 func (k *Keyed) CountRows(ctx context.Context) (int64, error) {

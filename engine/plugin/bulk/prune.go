@@ -137,6 +137,11 @@ func (w *writer) Act(ctx context.Context, table int, action record.TableAction) 
 }
 
 func (w *writer) act(ctx context.Context, s *Sink, action record.TableAction) error {
+	if swap := s.keyed.facts.Swap; swap != nil {
+		if swapped, err := swap(ctx, w.task, action); swapped || err != nil {
+			return err
+		}
+	}
 	if action.Kind == record.Clear {
 		return w.sweep(ctx, s, nil)
 	}

@@ -329,7 +329,10 @@ func WithKey(err error, b *record.Batch, row int, keyColumns ...int) error {
 
 // tableError lets a mirror continue without the table of a batch, if a resync can bring that table back.
 func (s *Sink) tableError(b *record.Batch, err error) error {
-	if err == nil || s.keyed == nil || !s.keyed.facts.Upserts {
+	if err == nil || s.keyed == nil {
+		return err
+	}
+	if swapping := b.Pass != 0; !s.keyed.facts.Upserts && !swapping {
 		return err
 	}
 	return &plugin.TableError{Table: b.Schema.Table(), Err: err}

@@ -5,7 +5,7 @@
 // ask the methods of Modes, which use the same tables as Decide.
 //
 // A sink with a [StagingTarget] keeps the old data until a batch job has loaded the new (staging.go), unless there is
-// an obstacle (obstacle.go).
+// an obstacle (obstacle.go). A mirror repairs a table in the same way (swap.go).
 //
 // A plan never deletes anything unless [Modes.Deletes] reports it, because the planner relies on that method to refuse
 // a job that would delete what it reads.

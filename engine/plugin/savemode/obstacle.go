@@ -1,7 +1,11 @@
 package savemode
 
 import (
+	"context"
+	"fmt"
+
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
 
@@ -48,3 +52,13 @@ var SwitchTerms = plugin.KeptOnly("unless `seikan check` says that the job delet
 
 // FirstCommitTerms are those for a sink whose first commit replaces the rows.
 var FirstCommitTerms = plugin.KeptOnly("with `data_save_mode = " + DropData + "`, until the first checkpoint")
+
+// obstacle returns why the target cannot be switched in its present state.
+func (g *stager) obstacle(ctx context.Context, recreate bool) (plugin.Obstacle, error) {
+	obstacle, err := g.target.Obstacle(ctx, recreate)
+	if retry.IsPermanent(err) { // deleting first needs none of these checks
+		reason := fmt.Sprintf("the server refuses a check that must precede a switch (%v)", err)
+		return plugin.Obstacle{Reason: reason, Remedy: plugin.ReplaceByHand}, nil
+	}
+	return obstacle, err
+}

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"seikan/engine/foundation/advice"
-	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
@@ -167,12 +166,7 @@ func (w Switcher) obstacle(ctx context.Context) (plugin.Obstacle, error) {
 	if obstacle := w.facts.Obstacle(); obstacle.Exists() {
 		return obstacle, nil
 	}
-	obstacle, err := w.stager.target.Obstacle(ctx, w.Recreates())
-	if retry.IsPermanent(err) { // deleting first needs none of these checks
-		reason := fmt.Sprintf("the server refuses a check that must precede a switch (%v)", err)
-		return plugin.Obstacle{Reason: reason, Remedy: plugin.ReplaceByHand}, nil
-	}
-	return obstacle, err
+	return w.stager.obstacle(ctx, w.Recreates())
 }
 
 // SwitchKey implements plugin.SwitchingSink.
@@ -431,15 +425,13 @@ func (g *stager) publish(ctx context.Context, task plugin.Task) error {
 		if err := s.enter(ctx, task, switching); err != nil {
 			return err
 		}
-		failpoint.Point("switch.before")
-		err := g.target.Switch(ctx, s.name)
+		err := g.switchTo(ctx, s.name)
 		if errors.As(err, new(Refused)) {
 			return retry.Permanent(errors.Join(fmt.Errorf("the old data is kept: %w", err), s.enter(ctx, task, loading)))
 		}
 		if err != nil {
 			return err
 		}
-		failpoint.Point("switch.after")
 	}
 	if err := s.enter(ctx, task, switched); err != nil {
 		return err

@@ -1,13 +1,86 @@
 package cdc
 
-import "testing"
+import (
+	"context"
+	"testing"
 
-func TestOnlyAMirrorReloadsAnAppendedTable(t *testing.T) {
-	for _, mirror := range []bool{true, false} {
-		e := &enumerator{source: &source{mirror: mirror}}
-		e.Empty = map[string]string{"t": "target"}
-		if empties := e.ownedTargets("t") != ""; empties != mirror {
-			t.Errorf("restored with mirror = %v: empties the target: %v", mirror, empties)
+	"seikan/engine/foundation/release"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// exactLog is a database whose snapshots contain the transactions up to number 1.
+type exactLog struct{ Database }
+
+func (exactLog) Exact() bool { return true }
+
+func (exactLog) Contains(string) (func(*Transaction) bool, error) {
+	return func(t *Transaction) bool { return t.Number <= 1 }, nil
+}
+
+type appendingTarget struct {
+	plugin.Clearer
+	name, obstacle string
+}
+
+func (a appendingTarget) Clearable() string { return a.name }
+
+func (a appendingTarget) SwapObstacle(context.Context) (plugin.Obstacle, error) {
+	return plugin.Obstacle{Reason: a.obstacle}, nil
+}
+
+type oneTarget struct {
+	plugin.Targets
+	target plugin.Clearer
+}
+
+func (o oneTarget) Clearers(string) []plugin.Clearer { return []plugin.Clearer{o.target} }
+
+func TestOnlyAMirrorSwapsAnAppendedTableThatItOwns(t *testing.T) {
+	truncated := incident{Table: "t", Effect: Removes, What: "TRUNCATE"}
+	resync := incident{Table: "t", Request: 1, Prune: true}
+	edit := incident{Table: "t", Request: 1, Edited: true, Change: plugin.TableChange{Reason: "edit", Copy: true, Foreign: true}}
+	for name, c := range map[string]struct {
+		in                           incident
+		owned, obstacle              string
+		noMirror, appends, upgrading bool
+		swaps, differs               bool
+	}{
+		"owned":                   {in: truncated, owned: "a", swaps: true},
+		"of an earlier release":   {in: truncated, differs: true},
+		"requested":               {in: resync, swaps: true},
+		"told to keep rows":       {in: incident{Table: "t", Request: 1}, owned: "a"},
+		"restored without mirror": {in: truncated, owned: "a", noMirror: true, differs: true},
+		"requested, no mirror":    {in: resync, noMirror: true},
+		"keyless-tables = append": {in: truncated, owned: "a", appends: true, differs: true},
+		"beside older nodes":      {in: resync, upgrading: true},
+		"another target":          {in: truncated, owned: "b", differs: true},
+		"foreign rows":            {in: edit, owned: "a", differs: true},
+		"obstacle":                {in: truncated, owned: "a", obstacle: "views", differs: true},
+		"dropped":                 {in: incident{Table: "t", Effect: Drops, What: "DROP"}, owned: "a", differs: true},
+	} {
+		next := &section{Tables: []*record.Schema{named("t")}}
+		e := restored(t, progress{Tables: next.Tables, Owned: map[string]string{"t": c.owned}})
+		e.source = NewSource(Config{Database: exactLog{}, Capture: moreCapture{}, Mirror: !c.noMirror, FollowsKeyless: !c.appends,
+			Has: func(release.Feature) bool { return !c.upgrading }}).(*source)
+		e.task = e.task.WithTargets(oneTarget{e.task.Targets(), appendingTarget{name: "a", obstacle: c.obstacle}})
+		e.disownChanged(next)
+		err := e.applyIncidents(t.Context(), next, next, positionToken{Incidents: []incident{c.in}, Next: &endReason{}})
+		if s := next.States["t"]; err != nil || s.Pass != 0 || (s.Reload != "") != c.swaps || (s.Differs != "") != c.differs {
+			t.Errorf("%s: %+v, %v", name, s, err)
+		}
+	}
+}
+
+func TestASwapIsRepeatedIfItsSnapshotLacksADeliveredTransaction(t *testing.T) {
+	for incidents, delivered := range []Transaction{{Number: 1}, {Number: 2}} {
+		f := &follower{reader: &reader{source: &source{db: exactLog{}}, delivered: []Transaction{delivered}}}
+		f.section = &section{
+			Actions: []record.TableAction{{Kind: record.EndPass, Table: "t", Targets: "a"}},
+			Pieces:  map[string]*pieces{"t": {Snapshots: []string{"1"}}},
+		}
+		if err := f.checkSwapped(); err != nil || len(f.at.Incidents) != incidents {
+			t.Errorf("after transaction %d: %+v, %v", delivered.Number, f.at.Incidents, err)
 		}
 	}
 }

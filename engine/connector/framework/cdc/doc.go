@@ -18,8 +18,10 @@
 //   - A table without a catalog grows when its rows need other columns (growth.go).
 //   - A cascade is a change by a foreign key that the log lacks. The targets repeat it (cascades.go).
 //   - A pass copies a table again, page by page, while the log is read (pages.go).
-//   - A reload empties the target of a table without a key, and reads the table again. A deferred table gets no changes, and is
-//     reloaded at the cutover (reload.go). So is, at once, an append-only table whose copy was interrupted (appended.go).
+//   - A reload reads a table without a key again, while the log waits. A deferred table gets no changes, and is reloaded at the
+//     cutover (reload.go).
+//   - A swap is a reload into a staging target, which then replaces the old one (swap.go). It repairs the tables whose targets
+//     only append (appended.go).
 //
 // The package must never confirm an offset to the database before a completed checkpoint contains it, and never leave
 // a target different from its source without reporting the table, unless an option asks for that. The JSON names of

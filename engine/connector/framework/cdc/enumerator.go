@@ -38,7 +38,7 @@ type progress struct {
 	Narrowed  []string            `json:"narrowed,omitempty"`  // see noteNarrowed
 	Unrenamed map[string][]string `json:"unrenamed,omitempty"` // by table, see noteOmittedJoins
 	Moved     []string            `json:"moved,omitempty"`     // see noteMoved
-	Empty     map[string]string   `json:"empty,omitempty"`     // by table, see noteEmptyTargets
+	Owned     map[string]string   `json:"owned,omitempty"`     // by table, its record.TableAction.Targets; see swap.go
 
 	// Tables, Kept and the following fields are copies of the newest section's, for TableReport and for the section after the tables that are read.
 	States  tableStates          `json:"states,omitempty"`
@@ -54,11 +54,13 @@ type enumerator struct {
 	outdated bool              // the job needs a new plan
 	caughtUp bool              // Next is not issued, because the cutover begins
 	log      *slog.Logger
+
+	swappable map[string]bool // by table, the last result of canSwap
 	progress
 }
 
 func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
-	e := &enumerator{source: s, task: task, log: cmp.Or(task.Log, slog.New(slog.DiscardHandler))}
+	e := &enumerator{source: s, task: task, log: cmp.Or(task.Log, slog.New(slog.DiscardHandler)), swappable: map[string]bool{}}
 	if state == nil {
 		e.noteNarrowed()
 		return e, e.start(ctx)
@@ -76,6 +78,9 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 	e.noteNarrowed()
 	if e.Next != nil {
 		e.Next.restoreDefaults()
+	}
+	if err := e.findSwappable(ctx); err != nil {
+		return nil, err
 	}
 	return e, e.openSnapshot(ctx)
 }
@@ -128,7 +133,7 @@ func (e *enumerator) read(ctx context.Context, tables []*record.Schema) error {
 	e.Read = nil
 	for _, t := range tables {
 		e.Reading = append(e.Reading, t.Table())
-		e.noteEmptyTargets(ctx, t)
+		e.ownIfEmpty(ctx, t.Table())
 	}
 	if len(tables) == 0 && e.source.followsKeyless { // all are deferred
 		return e.prepareFollowing(ctx)
@@ -266,12 +271,15 @@ func (e *enumerator) prepareFollowing(ctx context.Context) (err error) {
 			return err
 		}
 	}
+	e.disownChanged(next)
+	if err := e.reviewFirstCopies(ctx, next); err != nil {
+		return err
+	}
 	for _, name := range e.Reading {
 		if _, stale := e.Stale[name]; !stale && !e.From.omits(name) && next.States[name].Pass != 0 {
 			e.finishPass(next, name)
 		}
 	}
-	e.reloadInterrupted(next)
 	e.reviewSnapshots(next)
 	next.CopyAgain = len(e.Stale) > 0
 	e.Next = next

@@ -87,6 +87,9 @@ func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (
 	f.events = events
 	atStart := len(split.At.Token) == 0
 	if atStart {
+		if err := f.checkSwapped(); err != nil {
+			return nil, err
+		}
 		f.endIfIncidents()
 	}
 	f.copier = newCopier(f)
@@ -280,7 +283,7 @@ func (f *follower) endAt(at Offset) *endReason {
 		return nil
 	case reached(f.section.Stop):
 		return &endReason{Stopped: true}
-	case reached(f.finish):
+	case reached(f.finish) && !f.awaitsSwap():
 		return &endReason{CaughtUp: f.reader.task.Attempt}
 	case regroup != nil && db.Reached(f.at.Offset, *regroup):
 		// The position counts, which may lag behind at: older rows of new tables may have other columns.

@@ -87,6 +87,9 @@ func (f *follower) add(c *collector, e *Event) {
 	unwanted := f.unwanted[e.Table]
 	if !unwanted && (e.Kind == Insert || !f.appendOnly(e.Table)) {
 		c.change(e)
+		if f.inDoubt() {
+			f.noteDoubt(f.section.Tables[e.Table].Table())
+		}
 		return
 	}
 	muted := f.muted[e.Table]
@@ -94,7 +97,7 @@ func (f *follower) add(c *collector, e *Event) {
 	c.change(e)
 	f.muted[e.Table] = muted
 	if name := f.section.Tables[e.Table].Table(); !unwanted && f.section.States[name].Differs == "" {
-		f.noteIncident(incident{Table: name, Differs: true, What: "rows were updated or deleted, and the table has no key by which the target could find them"})
+		f.noteIncident(incident{Table: name, Differs: true, What: missedChanges})
 	}
 }
 

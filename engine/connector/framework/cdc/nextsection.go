@@ -70,6 +70,7 @@ func (e *enumerator) advance(ctx context.Context, ended plugin.Split) error {
 	if last.Unread { // requests wait until the tables have been read
 		return e.readBefore(ctx, &next, next.takeUnread())
 	}
+	e.disownChanged(&next)
 	end.Incidents = append(e.takeStale(), end.Incidents...)
 	if err := e.applyIncidents(ctx, &last, &next, end); err != nil {
 		return err
@@ -181,7 +182,7 @@ func (e *enumerator) regroup(ctx context.Context, next *section) error {
 	if err != nil {
 		return err
 	}
-	if len(reloaded) > 0 { // a brief section empties their targets
+	if len(reloaded) > 0 { // a brief section stages or empties their targets
 		for _, t := range readFirst {
 			reloaded = append(reloaded, t.Table())
 		}
@@ -202,6 +203,7 @@ func (e *enumerator) regroup(ctx context.Context, next *section) error {
 func (e *enumerator) dropRemovedTables(next *section) (tables []*record.Schema, gone []string) {
 	depart := func(name string, t *record.Schema) {
 		e.depart(t)
+		delete(e.Owned, name)
 		if e.source.pattern != nil && e.source.planned[name] == nil {
 			gone = append(gone, name)
 		}
@@ -266,6 +268,7 @@ func (e *enumerator) issueSection() (plugin.Split, error) {
 	next := e.Next
 	next.Brief = next.Changed != nil || len(next.Actions) > 0 || next.Unread || e.altersTargets(next)
 	e.outdated = e.outdated || e.source.pattern != nil && e.source.planShowsExcluded(next.Tables)
+	next.Owned = slices.Sorted(maps.Keys(e.Owned))
 	e.Tables = next.Tables
 	e.Kept = next.Kept
 	e.Holds = next.Holds

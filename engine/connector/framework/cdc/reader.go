@@ -23,6 +23,7 @@ type reader struct {
 	change     *record.SchemaChange // comes before the next rows of a snapshot; nil if the writers know their columns
 	projection *drift.Projection    // of these rows; nil if they have all columns
 	pass       int                  // of these rows
+	swapping   bool                 // that pass is a swap
 
 	records   *changelog.Records // see source
 	delivered []Transaction      // transactions that a snapshot may not contain yet, see containsDelivered
@@ -32,6 +33,7 @@ type reader struct {
 
 	repeated Offset // see cascadeGraph
 	repairs  repairs
+	doubt    doubt
 }
 
 func (s *source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, error) {
@@ -60,6 +62,9 @@ func (r *reader) Add(ctx context.Context, split plugin.Split) error {
 	}
 	sec, err := sectionOf(split)
 	if err != nil {
+		return err
+	}
+	if err := r.findDoubt(ctx, sec); err != nil {
 		return err
 	}
 	r.follower, err = r.follow(ctx, split, sec)
@@ -114,6 +119,9 @@ func (r *reader) poll(ctx context.Context) (record.Event, error) {
 		return e, err
 	}
 	e.Batch.FromLog = true
+	if b := e.Batch; b.Rows() > 0 && r.follower.section.owns(b.Schema.Table()) {
+		r.doubt.split, r.doubt.through = b.Split, b.Ordinal(b.Rows()-1)
+	}
 	if e.Batch.To.Done {
 		err = r.follower.close()
 		r.follower = nil
@@ -124,19 +132,23 @@ func (r *reader) poll(ctx context.Context) (record.Event, error) {
 // CheckpointComplete implements plugin.CheckpointListener. The database may forget what the checkpoint contains.
 func (r *reader) CheckpointComplete(_ context.Context, _ int64, splits []plugin.Split) error {
 	for _, s := range splits {
-		if s.Table != "" || r.follower == nil || len(s.At.Token) == 0 {
+		if s.Table != "" || len(s.At.Token) == 0 {
 			continue
 		}
 		var at positionToken
 		if err := decode(s.At.Token, &at, "position", s.ID); err != nil {
 			return err
 		}
-		r.follower.confirm(at.Offset)
+		r.doubt.stored(r.source.db, s, at.Offset)
+		if r.follower != nil {
+			r.follower.confirm(at.Offset)
+		}
 	}
 	return nil
 }
 
 func (r *reader) Close() error {
+	r.noteStop()
 	err := r.snapshot.Close()
 	if r.follower != nil {
 		err = r.follower.close()

@@ -13,7 +13,7 @@ import (
 
 // With keyless-tables = follow, the target finds the rows of a table without a key by all their values. Such a table needs
 // each change exactly once, so no pass can copy it. It is reloaded instead: once the log has been read to its end, a brief
-// section empties the target, and the table is read from one snapshot before the next section.
+// section begins a swap (swap.go) or empties the target, and the table is read from one snapshot before the next section.
 //
 // A table whose changes cannot be applied in this way is deferred. Its target follows schema changes but gets no rows, and the
 // table is reloaded when the source finishes.
@@ -119,13 +119,13 @@ func (e *enumerator) reviewKeyless(next *section) {
 		}
 		why := e.unfollowable(next, t)
 		before := next.States[name]
-		if !e.source.matchesRows(e.task, name) {
-			if why != "" && before.Differs == "" && before.Reload == "" { // the incident would cancel a reload
+		if !e.source.matchesRows(e.task, name) && !e.owns(name) {
+			if why != "" && before.Differs == "" {
 				e.applyIncident(next, next, incident{Table: name, Differs: true, What: why}, false)
 			}
 			continue
 		}
-		after := before.reviewed(why, e.isMatched(next, t), e.source.mirror)
+		after := before.reviewed(why, e.isMatched(next, t) || e.owns(name), e.source.mirror)
 		if after == before {
 			continue
 		}
@@ -147,8 +147,8 @@ func (e *enumerator) reviewKeyless(next *section) {
 // followable is why a table that was deferred is copied.
 const followable = "its changes can be followed from here on"
 
-// reviewed returns the state of a table that is deferred for a reason, or followed if that is "". matched indicates that its
-// rows are found by all their values.
+// reviewed returns the state of a table that is deferred for a reason, or followed if that is "". matched indicates that only
+// a reload can copy it.
 func (s tableState) reviewed(why string, matched, mirror bool) tableState {
 	wasDeferred := s.Deferred != ""
 	s.Deferred = why
@@ -175,13 +175,14 @@ func (s tableState) reviewed(why string, matched, mirror bool) tableState {
 	s.Pass = 0
 	s.Cause = ""
 	s.Prune = false
+	s.Swap = ""
 	return s
 }
 
 // reloadIfRepeated reloads a matched table whose snapshot no longer tells which changes its target has. It reports whether
 // the table is one.
 func (e *enumerator) reloadIfRepeated(next *section, t *record.Schema, what string) bool {
-	if !e.isMatched(next, t) && next.States[t.Table()].Deferred == "" {
+	if !e.isMatched(next, t) && !e.owns(t.Table()) && next.States[t.Table()].Deferred == "" {
 		return false
 	}
 	e.applyIncident(next, next, incident{Table: t.Table(), Missing: true, What: what}, false)
@@ -204,14 +205,14 @@ func (e *enumerator) reviewSnapshots(next *section) {
 			state := next.States[name]
 			state.Unaligned = true
 			next.States.set(name, state)
-		case isUnaligned && tables[name].PrimaryKey == nil:
+		case isUnaligned && tables[name].PrimaryKey == nil && next.States[name].Deferred == "":
 			e.applyIncident(next, next, incident{Table: name, Stale: true, What: inexactSnapshot}, false)
 		}
 	}
 	e.reviewKeyless(next)
 }
 
-// beginReloads lets a section empty the targets of the tables that wait for a reload, and returns these tables. Tables are read
+// beginReloads lets a section begin the reloads for which tables wait, and returns these tables. Tables are read
 // as the plan describes them, so they wait for a new plan if one of them has changed since.
 func (e *enumerator) beginReloads(ctx context.Context, next *section) (tables []string, _ error) {
 	for _, name := range next.States.names() {
@@ -237,10 +238,9 @@ func (e *enumerator) beginReloads(ctx context.Context, next *section) (tables []
 			next.keep(t)
 			next.Tables = withTable(next.Tables, planned)
 		}
-		state := next.States[name]
-		next.States.set(name, tableState{Reload: state.Reload, Deferred: state.Deferred, Unaligned: state.Unaligned})
-		next.Actions = append(next.Actions, record.TableAction{Kind: record.Clear, Table: name, Targets: e.ownedTargets(name)})
-		e.log.Info("emptying the target, and copying the table", "table", name, "cause", state.Reload)
+		if err := e.beginReload(ctx, next, name); err != nil {
+			return nil, err
+		}
 	}
 	return tables, nil
 }
@@ -274,12 +274,13 @@ func sameColumns(a, b *record.Schema) bool {
 	return len(a.Columns) == len(b.Columns) && !slices.ContainsFunc(a.Columns, differs)
 }
 
-// copyDeferred ends the section for a reload of the deferred tables that the reader has not had copied for the end of the
-// source. It reports whether there are any.
+// copyDeferred ends the section for a reload of the tables that are deferred or need a swap, unless the reader has had them
+// copied for the end of the source. It reports whether there are any.
 func (f *follower) copyDeferred() (due bool) {
 	r := f.reader
 	for _, name := range f.section.States.names() {
-		if f.section.States[name].Deferred == "" || slices.Contains(r.deferredCopied, name) {
+		deferred := f.section.States[name].Deferred != ""
+		if waits := deferred || f.section.needsSwap(name); !waits || slices.Contains(r.deferredCopied, name) {
 			continue
 		}
 		r.deferredCopied = append(r.deferredCopied, name)

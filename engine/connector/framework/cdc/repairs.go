@@ -16,9 +16,10 @@ const repairPause = 4
 
 // repairs is what a reader remembers of them.
 type repairs struct {
-	began time.Time // of the repair that is under way; zero if there is none
-	next  time.Time // no repair begins earlier, except for the cutover
-	final bool      // the tables that may have missed cascades unnoticed have been copied for the cutover
+	began   time.Time // of the repair that is under way; zero if there is none
+	next    time.Time // no repair begins earlier, except for the cutover
+	swapped time.Time // when the last swap of append-only tables was asked for
+	final   bool      // the tables that may have missed cascades unnoticed have been copied for the cutover
 }
 
 // repairIfDue is called between two transactions. It ends the section if a repair begins.
@@ -28,12 +29,15 @@ func (f *follower) repairIfDue() {
 	if f.copier.active() || f.endDue || nothingToRepair || !f.reachedUntil() {
 		return
 	}
+	if f.section.reloads() {
+		return
+	}
 	now := time.Now()
 	if !r.began.IsZero() {
 		r.next = now.Add(repairPause * now.Sub(r.began))
 		r.began = time.Time{}
 	}
-	if !now.Before(r.next) && f.repair(nil) {
+	if !now.Before(r.next) && (f.repair(nil) || f.swapIfDue(now)) {
 		r.began = now
 	}
 }

@@ -22,6 +22,9 @@ func (e *enumerator) TableReport() plugin.TableReport {
 		s := e.States[name]
 		status := plugin.TableStatus{Table: name, State: plugin.TableFollowing, Prunes: e.task.Targets().Prunes(name)}
 		status.NoResync = e.source.noResync(e.task, name)
+		if e.offersSwap(name) {
+			status.NoResync, status.Prunes = "", plugin.ClearableNames(e.clearers(name))
+		}
 		if !s.Prune && s.Reload == "" { // otherwise these rows are about to be deleted
 			status.Leftover = s.Leftover
 		}

@@ -46,6 +46,16 @@ func (e *enumerator) applyIncidents(ctx context.Context, last, next *section, en
 		if e.source.planned[in.Table] == nil {
 			continue
 		}
+		if in.resyncs() && !in.Prune && !in.Edited && e.offersSwap(in.Table) {
+			e.log.Warn("the table cannot be resynced", "table", in.Table, "reason", "it has no key, so its old rows cannot be kept")
+			continue
+		}
+		if err := e.reviewOwnership(ctx, next, in); err != nil {
+			return err
+		}
+		if in.Missing && !e.owns(in.Table) && last.owns(in.Table) && !e.source.matchesRows(e.task, in.Table) {
+			continue // a pass would add its rows a second time, and the table is out of sync already
+		}
 		if in.Decision != "" {
 			if err := e.decide(ctx, last, next, in, end.Next.Fixed); err != nil {
 				return err
@@ -95,6 +105,9 @@ func (e *enumerator) applyIncident(last, next *section, in incident, fixed bool)
 		e.noteMoved(next, name)
 	}
 	r := e.source.rules(e.task, name, fixed)
+	if e.owns(name) { // reviewKeyless turns the pass into a reload
+		r.overwrites, r.prunable = true, true
+	}
 	if in.Effect == Rewrites && e.writesNulls(next, name) { // copying it again would erase the values of a dropped column
 		r.overwrites = false
 	}
@@ -123,12 +136,12 @@ func (e *enumerator) applyIncident(last, next *section, in incident, fixed bool)
 func (e *enumerator) logTransition(in incident, before, after tableState) {
 	name := in.Table
 	help := advice.Do(advice.Resync, "seikan job resync copies it again")
-	if after.Leftover != "" && len(e.task.Targets().Prunes(name)) == 0 {
+	if after.Leftover != "" && len(e.task.Targets().Prunes(name)) == 0 && !e.offersSwap(name) {
 		help = advice.New("%s, but cannot delete rows from this target", help)
 	} else if after.Differs == keptRows {
 		help = advice.New("%s, without --keep-rows", help).For(advice.Console, "%s", help)
 	}
-	if why := e.source.noResync(e.task, name); why != "" {
+	if why := e.source.noResync(e.task, name); why != "" && !e.offersSwap(name) {
 		help = advice.New("%s", advice.Plain(why))
 	}
 	if in.Misfit {
@@ -142,12 +155,14 @@ func (e *enumerator) logTransition(in incident, before, after tableState) {
 		}
 		e.log.Error("the table has failed and gets no more changes; the other tables continue",
 			"table", name, "error", after.loggedProblem(), "help", help)
+	case after.Differs != before.Differs && e.owns(name) && swapRepairs(after.Differs):
+		e.log.Info("the table is out of sync until it is copied again", "table", name, "cause", after.Differs)
 	case after.Differs != "" && after.Differs != before.Differs:
 		e.warnOutOfSync(name, after, help)
 	case in.Cleared && after.Failure == "":
 		e.log.Info("all rows of the table are deleted, as in the source", "table", name, "cause", in.What)
 	}
-	if after.Pass != 0 && after.Pass != before.Pass {
+	if after.Pass != 0 && after.Pass != before.Pass && !e.owns(name) {
 		e.log.Info("copying the table while the job runs", "table", name, "cause", after.Cause, "deletes leftover rows", after.Prune)
 	}
 }
@@ -167,7 +182,7 @@ func (s *section) changedFrom(table string) *record.Schema {
 
 // revive prepares a requested resync: a failed table returns to the log with its present definition. It reports whether the table can be copied.
 func (e *enumerator) revive(ctx context.Context, next *section, table string) (ready bool, err error) {
-	if why := e.source.noResync(e.task, table); why != "" {
+	if why := e.source.noResync(e.task, table); why != "" && !e.owns(table) {
 		e.log.Warn("the table cannot be resynced", "table", table, "reason", why)
 		return false, nil
 	}

@@ -76,7 +76,7 @@ type source struct {
 	partial         []string                  // the tables whose updates may leave out values
 	mirror          bool
 	followsKeyless  bool // see reload.go
-	reloadsAppended bool // see appended.go
+	swaps           bool // see swap.go
 	ignoresBulk     bool
 	ignoresTruncate bool
 	chosePolicy     bool // changes is not merely the default
@@ -107,7 +107,7 @@ func NewSource(c Config) plugin.Source {
 		mirror:          c.Mirror,
 	}
 	s.followsKeyless = c.FollowsKeyless
-	s.reloadsAppended = c.FollowsKeyless && c.Has(release.KeylessReloads)
+	s.swaps = c.Mirror && c.FollowsKeyless && c.Has(release.Swaps)
 	for _, t := range c.Capture.Tables() {
 		s.visible = append(s.visible, c.Capture.Visible(t))
 	}

@@ -69,6 +69,8 @@ type section struct {
 	States  tableStates          `json:"states,omitempty"`
 	Handled int64                `json:"handled,omitempty"` // the number of the newest request that States reflects
 	Actions []record.TableAction `json:"actions,omitempty"`
+	// Owned names the append-only tables whose targets the job swaps by itself, see swap.go.
+	Owned []string `json:"owned,omitempty"`
 	// Brief indicates that the section has no rows, only Changed and Actions. A restart can then repeat both, and no writer
 	// is ahead of another.
 	Brief bool `json:"brief,omitempty"`

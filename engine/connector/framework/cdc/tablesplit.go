@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -19,9 +20,10 @@ type tableSplit struct {
 	Again   bool     `json:"again,omitempty"` // format 2 only: the split repeats a stale table
 	Pass    int      `json:"pass,omitempty"`  // see record.Batch.Pass
 
-	// These are set only if the targets would append a row twice, see appended.go.
+	// These are set only for a table without a key, see swap.go.
 	Attempt int64 `json:"attempt,omitempty"` // that has found the split
 	Reloads bool  `json:"reloads,omitempty"` // the table is reloaded if the split is given up
+	Swap    bool  `json:"swap,omitempty"`    // its rows go to a staging target
 }
 
 // givenUp is the token at the end of a split that was not read completely. Its table is stale, and is copied again by a pass.
@@ -30,9 +32,11 @@ const givenUp = `{"given_up":true}`
 // wrapSplit replaces the Data of a split by a tableSplit.
 func (e *enumerator) wrapSplit(split *plugin.Split, t *record.Schema) (err error) {
 	p := tableSplit{Columns: t.Names(), Data: split.Data, Pass: e.States[split.Table].pruningPass()}
-	if e.source.repeatsRows(e.task, t) {
+	p.Swap = e.States[split.Table].Swap != ""
+	p.Reloads = e.owns(split.Table)
+	repeatsRows := e.source.appends(e.task, t) && !e.task.ExactlyOnce
+	if p.Swap || p.Reloads || repeatsRows {
 		p.Attempt = e.task.Attempt
-		p.Reloads = e.Empty[split.Table] != ""
 	}
 	split.Data, err = json.Marshal(p)
 	return err
@@ -55,12 +59,14 @@ func (r *reader) beginTableSplit(ctx context.Context, split plugin.Split) error 
 	r.projection = nil
 	r.pass = p.Pass
 	r.resumed = split.At.Rows > 0
-	reloads := p.interrupted(r.task) && p.Reloads && r.source.mirror && r.source.reloadsAppended
+	r.swapping = p.Swap
+	mayReload := p.Reloads && r.source.swaps
+	reloads := p.interrupted(r.task) && (p.Swap || mayReload)
 	if p.Again || reloads || r.stopped(split.Table) {
 		r.endSplit(split, []byte(givenUp))
 		return nil
 	}
-	if p.interrupted(r.task) {
+	if p.interrupted(r.task) && !r.task.ExactlyOnce {
 		r.task.Report(repeatedRows(split.Table))
 	}
 	if r.fixedColumns() {
@@ -116,6 +122,9 @@ func (r *reader) pollTable(ctx context.Context) (record.Event, error) {
 	}
 	r.split.At = e.Batch.To
 	e.Batch.Pass = r.pass
+	if r.swapping {
+		failpoint.Point("swap.read")
+	}
 	if err == nil && r.projection != nil && e.Batch.Data != nil {
 		e.Batch, err = r.projection.Batch(e.Batch)
 	}
@@ -151,7 +160,8 @@ func (r *reader) giveUpIfColumnIsGone(ctx context.Context, cause error) error {
 // giveUp ends the current split, whose table has lost a column. The rest of its rows cannot be read with the columns that the target has, and
 // only the log knows whether the column was dropped or renamed.
 func (r *reader) giveUp(column string) error {
-	if rules := r.rules(r.split.Table); !rules.evolves || !rules.overwrites || r.task.First > 0 {
+	rules := r.rules(r.split.Table)
+	if repeatable := rules.overwrites || r.swapping; !rules.evolves || !repeatable || r.task.First > 0 {
 		return retry.Permanent(advice.Errorf("column %s of table %s was dropped or renamed while the table was copied: "+
 			"submit the job again", advice.Column(column), advice.Table(r.split.Table)))
 	}

@@ -29,9 +29,10 @@ type tableState struct {
 	Pass  int    `json:"pass,omitempty"`  // identifies the copy of the table that is in progress
 	Cause string `json:"cause,omitempty"` // of the pass
 	Prune bool   `json:"prune,omitempty"` // the pass ends by deleting the rows that it has not written
+	Swap  string `json:"swap,omitempty"`  // the record.TableAction.Targets of a pass that is a swap
 
 	// See reload.go for these.
-	Reload    string `json:"reload,omitempty"`    // why the target is about to be emptied and filled again
+	Reload    string `json:"reload,omitempty"`    // why the target is about to be swapped, or emptied and filled again
 	Deferred  string `json:"deferred,omitempty"`  // why the table is only copied when the source finishes
 	Unaligned bool   `json:"unaligned,omitempty"` // the place of one of its snapshots in the log was not known
 }
@@ -123,6 +124,9 @@ func (s tableState) after(in incident, r rules, pass int) tableState {
 	next.Deferred = s.Deferred
 	next.Unaligned = s.Unaligned
 	next.Reload = s.Reload
+	if next.Pass != s.Pass {
+		next.Swap = ""
+	}
 	if in.Failed || in.Differs || in.Effect&Drops != 0 { // a copy would not help
 		next.Reload = ""
 	}
@@ -167,7 +171,7 @@ func (in incident) hidesDeletes(r rules) bool {
 // finished returns the state of a table whose pass has copied all rows.
 func (s tableState) finished() tableState {
 	if s.Prune {
-		return tableState{Differs: s.Differs, Parts: s.Parts}
+		return tableState{Differs: s.Differs, Parts: s.Parts, Deferred: s.Deferred, Unaligned: s.Unaligned}
 	}
 	return tableState{Differs: s.Differs, Parts: s.Parts, Leftover: s.Leftover, Foreign: s.Foreign}
 }
@@ -272,7 +276,7 @@ func passActions(table string, before, after tableState, finished bool) (out []r
 		if finished {
 			kind = record.EndPass
 		}
-		out = append(out, record.TableAction{Kind: kind, Table: table, Pass: pass})
+		out = append(out, record.TableAction{Kind: kind, Table: table, Pass: pass, Targets: before.Swap})
 	}
 	if after.Prune {
 		out = append(out, record.TableAction{Kind: record.BeginPass, Table: table, Pass: after.Pass})

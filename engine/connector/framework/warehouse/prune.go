@@ -28,7 +28,14 @@ func (w *Writer) Act(ctx context.Context, table int, action record.TableAction) 
 	}
 	s := w.inputs[table].sink
 	keys := s.workTable("keys", w.task.JobID, action.Pass)
-	err := retry.Outage(w.task.Log).Do(ctx, func() error { return s.act(ctx, action.Kind, keys) })
+	err := retry.Outage(w.task.Log).Do(ctx, func() error {
+		if action.Kind != record.Clear {
+			if swapped, err := s.Swap(ctx, w.task, action, action.Targets != ""); swapped || err != nil {
+				return err
+			}
+		}
+		return s.act(ctx, action.Kind, keys)
+	})
 	return s.tableError(err)
 }
 

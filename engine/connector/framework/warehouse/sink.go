@@ -43,6 +43,8 @@ type Config struct {
 	ZoneChosen bool
 	// Base64 indicates that bytes are stored as Base64 text.
 	Base64 bool
+	// LoadsAreFinal indicates that no load of a change stream waits for a commit, which a swap could overtake.
+	LoadsAreFinal bool
 	// Uncountable says why the options keep some of the loaded rows out of the count, or is "".
 	Uncountable plugin.Uncountable
 }
@@ -157,7 +159,7 @@ func (s *Sink) Prunable() string {
 
 // Clearable implements plugin.Clearer.
 func (s *Sink) Clearable() string {
-	if s.Shared() {
+	if s.Shared() || !s.Job.Swaps() {
 		return ""
 	}
 	return s.Server.Address() + "/" + s.Path.String()

@@ -61,6 +61,21 @@ func (t target) Obstacle(ctx context.Context, recreate bool) (plugin.Obstacle, e
 	return t.Server.SwitchObstacle(ctx, t.Sink, stored, t.named(t.rehearsalName("")).Path)
 }
 
+// SwapObstacle implements plugin.Clearer.
+func (s *Sink) SwapObstacle(ctx context.Context) (plugin.Obstacle, error) {
+	if !s.LoadsAreFinal {
+		return plugin.Obstacle{Reason: "this sink cannot swap a table while it loads changes", Remedy: plugin.ReplaceByHand}, nil
+	}
+	stored, err := s.describe(ctx)
+	if err != nil {
+		return plugin.Obstacle{}, err
+	}
+	if len(stored.Merged) > 0 || s.KeyNames != nil {
+		return plugin.Obstacle{Reason: "the target has a key that the table lacks", Remedy: plugin.ReplaceByHand}, nil
+	}
+	return s.Preparer.SwapObstacle(ctx)
+}
+
 // namesOnlyItsTable reports whether the name of the table affects nothing else in a template.
 func namesOnlyItsTable(template string) bool {
 	template = strings.ReplaceAll(template, "${table_name}", "${table}")

@@ -60,6 +60,7 @@ type input struct {
 	queue       *queue
 	bound       *binding // nil until the next batch
 	boundSchema *record.Schema
+	boundPass   int
 	shifts      []fit.Shift // of which the writer has warned
 	buffered    atomic.Int64
 }
@@ -136,15 +137,19 @@ func (w *Writer) Write(ctx context.Context, table int, b *record.Batch) error {
 	return w.send(ctx, func(q *queue) bool { return q.rows >= w.limits.Rows || q.bytes >= large })
 }
 
-// binding returns how to convert the rows of a schema. Another writer may have altered the table for it.
-func (w *Writer) binding(ctx context.Context, in *input, schema *record.Schema) (*binding, error) {
-	if in.bound != nil && sameDefinition(schema, in.boundSchema) {
+// binding returns how to convert the rows of a schema and a pass. Another writer may have altered the table for them.
+func (w *Writer) binding(ctx context.Context, in *input, schema *record.Schema, pass int) (*binding, error) {
+	if in.bound != nil && pass == in.boundPass && sameDefinition(schema, in.boundSchema) {
 		return in.bound, nil
 	}
 	in.sink = in.sink.withInput(schema)
-	in.boundSchema = schema
+	in.boundSchema, in.boundPass = schema, pass
 	err := retry.Outage(w.task.Log).Do(ctx, func() error {
-		t, err := in.sink.describe(ctx)
+		staging, err := in.sink.SwapName(ctx, w.task, pass)
+		if err != nil {
+			return err
+		}
+		t, err := in.sink.named(staging).describe(ctx)
 		if err != nil {
 			return err
 		}
@@ -174,7 +179,7 @@ func sameDefinition(a, b *record.Schema) bool {
 func (w *Writer) enqueue(ctx context.Context, table int, b *record.Batch) error {
 	in := w.inputs[table]
 	q := in.queue
-	bound, err := w.binding(ctx, in, b.Schema)
+	bound, err := w.binding(ctx, in, b.Schema, b.Pass)
 	if err != nil {
 		return err
 	}

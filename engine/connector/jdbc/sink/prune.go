@@ -69,12 +69,26 @@ type action struct {
 
 // Act implements plugin.TableActionWriter.
 func (w *writer) Act(ctx context.Context, table int, a record.TableAction) error {
-	if t := w.tables[table]; a.Kind == record.Join {
+	t := w.tables[table]
+	if err := t.enterPass(ctx, 0); err != nil {
+		return err
+	}
+	if a.Kind == record.Join {
 		err := w.joinTable(ctx, t, a.Former)
 		w.failed = w.failed || err != nil
 		return t.blame(err)
 	}
-	w.actions = append(w.actions, action{a, w.tables[table]})
+	mayAbandonSwap := a.Kind == record.AbandonPass && t.s.matchesRows() // that of a failed table has no Targets
+	isSwap := a.Targets != "" && a.Kind != record.Clear
+	if isSwap || mayAbandonSwap {
+		if err := w.swap(ctx, t, a); err != nil {
+			w.failed = true
+			return action{a, t}.failure(err)
+		}
+	}
+	if !isSwap {
+		w.actions = append(w.actions, action{a, t})
+	}
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package sink
 
 import (
+	"cmp"
 	"database/sql/driver"
 	"errors"
 	"slices"
@@ -16,6 +17,8 @@ type tableWriter struct {
 	*session
 	s          *sink   // of the table that gets the rows, which may be the staging table
 	stager     *stager // nil if no old rows are replaced
+	pass       int     // of the last rows
+	swapped    *sink   // of the table itself while s is that of a swap, see swap.go; else nil
 	described  bool    // s is adapted to the table's definition
 	narrow     []*narrowColumn
 	inspect    dialect.Inspect // see inspectPending
@@ -65,7 +68,7 @@ func (w *tableWriter) target() *sink {
 	if w.stages() {
 		return w.stager.table
 	}
-	return w.s
+	return cmp.Or(w.swapped, w.s)
 }
 
 // update replaces the sinks of the table and of its staging table by what f makes of them.
@@ -81,6 +84,10 @@ func (w *tableWriter) update(f func(s *sink) (*sink, error)) error {
 		if staged {
 			after = g.staging
 		}
+	}
+	if w.swapped != nil {
+		w.swapped = after
+		after = after.swapTable(w.task.JobID, w.pass)
 	}
 	return w.writeTo(after)
 }

@@ -135,6 +135,11 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 			return err
 		}
 	}
+	if table != plugin.AllTables && b.Rows() > 0 {
+		if err := w.tables[table].enterPass(ctx, b.Pass); err != nil {
+			return err
+		}
+	}
 	addsTable := table != plugin.AllTables && w.tables[table].rows == 0
 	if addsTable && len(w.waiting) >= tablesPerTransaction && w.mayCommit() {
 		if err := w.flush(ctx); err != nil {
@@ -284,6 +289,9 @@ func (w *writer) ChangeSchema(ctx context.Context, table int, change *record.Sch
 		return err
 	}
 	t := w.tables[table]
+	if err := t.enterPass(ctx, 0); err != nil {
+		return err
+	}
 	others := w.sharers(t)
 	for _, o := range others { // the names of the columns may change
 		o.described = false
