@@ -81,6 +81,7 @@ require (
 	github.com/go-jose/go-jose/v4 v4.1.8
 	github.com/go-ldap/ldap/v3 v3.4.15
 	github.com/gomodule/redigo v1.9.3
+	github.com/ulikunitz/xz v0.5.18
 )
 
 require (

@@ -64,7 +64,7 @@ func isZip(head []byte) bool {
 func Named(name string) bool {
 	name = strings.ToLower(name)
 	suffix := path.Ext(name)
-	if slices.Contains([]string{".zip", ".tar", ".tgz", ".tbz", ".tbz2", ".tzst"}, suffix) {
+	if slices.Contains([]string{".zip", ".tar", ".tgz", ".tbz", ".tbz2", ".txz", ".tzst"}, suffix) {
 		return true
 	}
 	return strings.HasSuffix(name, ".tar"+suffix) && !compress.CodecOf(name, nil).None()

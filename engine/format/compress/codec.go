@@ -21,6 +21,9 @@ import (
 // OptionKey is the option that names a codec.
 const OptionKey = "compress_codec"
 
+// maxWindow is the greatest window or dictionary, in bytes, that a file may demand of a decoder.
+const maxWindow = 128 << 20
+
 // Codec compresses and decompresses whole files. The zero Codec does not change them.
 type Codec struct {
 	// Name is the value of compress_codec.
@@ -41,7 +44,7 @@ var codecs = []Codec{
 		writer: func(w io.Writer) (io.WriteCloser, error) { return gzip.NewWriter(w), nil }},
 	{Name: "zstd", Suffix: ".zst",
 		reader: func(r io.Reader) (io.ReadCloser, error) {
-			d, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(128<<20))
+			d, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow))
 			if err != nil {
 				return nil, err
 			}
@@ -64,6 +67,7 @@ var codecs = []Codec{
 		writer: func(w io.Writer) (io.WriteCloser, error) { return brotli.NewWriterLevel(w, 5), nil }},
 	{Name: "bzip2", Suffix: ".bz2",
 		reader: noClose(func(r io.Reader) (io.Reader, error) { return bzip2.NewReader(r), nil })},
+	{Name: XZ, Suffix: ".xz", reader: noClose(newXZReader)},
 }
 
 func noClose(open func(io.Reader) (io.Reader, error)) func(io.Reader) (io.ReadCloser, error) {

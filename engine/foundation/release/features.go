@@ -12,6 +12,8 @@ const (
 	Swaps Feature = "0.4.0"
 	// SealedState encrypts the state of jobs with masks.
 	SealedState Feature = "0.4.0"
+	// XZFiles allows compress_codec = xz.
+	XZFiles Feature = "0.4.0"
 	// UTCInstants marks the instants that a source shows as local times of UTC.
 	UTCInstants Feature = "0.4.0"
 	// Rebalancing moves streaming pipelines from full nodes to empty ones.

@@ -45,8 +45,11 @@ func findFormat(name string) plugin.Format {
 	return sinkFormats[i]
 }
 
-// checkRelease fails if the job may run on a node of a release that lacks the format.
+// checkRelease fails if the job may run on a node of a release that lacks the format or the codec.
 func checkRelease(job plugin.Job, opts *option.Values, format plugin.Format) error {
+	if opts.String(compress.OptionKey) == compress.XZ && !job.Has(release.XZFiles) {
+		return opts.Problem(compress.OptionKey, "", "xz files need release 0.4.0 on all nodes")
+	}
 	if job.Has(release.AvroAndChangeFiles) {
 		return nil
 	}
