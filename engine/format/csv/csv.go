@@ -34,7 +34,9 @@ func (Format) ReadOptions() []option.Option {
 }
 
 // WriteOptions implements plugin.Format.
-func (Format) WriteOptions() []option.Option { return append(delimited.WriteOptions(), quoteMode) }
+func (Format) WriteOptions() []option.Option {
+	return append(delimited.WriteOptions(), quoteMode, nullMarker)
+}
 
 // Reading implements plugin.Format.
 func (Format) Reading(opts *option.Values, declared *record.Schema, columns []string) (plugin.FileReading, error) {
@@ -93,6 +95,9 @@ func (f Format) Writing(opts *option.Values, schema *record.Schema) (plugin.File
 	}
 	q, err := quotingOf(opts, w.RowDelimiter)
 	if err != nil {
+		return nil, err
+	}
+	if err := q.chooseNull(opts); err != nil {
 		return nil, err
 	}
 	if q.mode == quoteNone {

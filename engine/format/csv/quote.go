@@ -21,6 +21,7 @@ const plainText = "0123456789+-.:/ ETZNaInfinitytruefalse"
 // that start or end with a space, and the empty text, because without quotes it stands for null, like \N.
 type quoting struct {
 	mode    string // of quoteMode
+	null    string // of nullMarker
 	delim   []byte
 	end     []byte // of a row
 	special []byte
@@ -60,10 +61,10 @@ func quotingOf(opts *option.Values, rowDelim string) (*quoting, error) {
 func (q *quoting) row(b *record.Batch, o textvalue.Options) delimited.RowPrinter {
 	cells := make([]delimited.Part, len(b.Schema.Columns))
 	for i, c := range b.Schema.Columns {
-		if texts, ok := b.Data.Column(i).(*array.String); ok && q.mode == quoteMinimal && q.needsNone(texts) {
+		if texts, ok := b.Data.Column(i).(*array.String); ok && q.mode == quoteMinimal && q.null == "" && q.needsNone(texts) {
 			cells[i].Texts = texts
 		} else {
-			cells[i].Print = q.bind(c.Type, o, b.Data.Column(i))
+			cells[i].Print = q.markNulls(b.Data.Column(i), q.bind(c.Type, o, b.Data.Column(i)))
 		}
 	}
 	return delimited.Join(cells, string(q.delim))

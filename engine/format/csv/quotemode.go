@@ -50,26 +50,36 @@ func (q *quoting) unwritable(b *record.Batch, o textvalue.Options) map[int]error
 	var buf []byte
 	for i, c := range b.Schema.Columns {
 		col := b.Data.Column(i)
-		texts, ok := col.(*array.String)
-		isSafeText := ok && !q.cut(texts.ValueBytes())
-		isSafeKind := c.Type.Kind.Numeric() || c.Type.Kind.Temporal() || c.Type.Kind == record.Boolean || c.Type.Kind == record.Null
-		if isSafeText || isSafeKind {
+		if q.null == "" && !q.mayCut(c.Type.Kind, col) {
 			continue
 		}
 		print := unquoted(c.Type, o, col)
 		for row := range col.Len() {
 			buf = print(buf[:0], row)
-			if bad[row] != nil || !q.cut(buf) {
+			if bad[row] != nil || !(q.cut(buf) || q.isMarker(buf)) {
 				continue
 			}
 			if bad == nil {
 				bad = map[int]error{}
+			}
+			if q.isMarker(buf) {
+				bad[row] = advice.Errorf("column %q: %.60q would be read as null; %s to another text",
+					advice.Column(c.Name), advice.Value(string(buf)), advice.Set(nullMarker.Key, "").InSink())
+				continue
 			}
 			bad[row] = advice.Errorf("column %q: %.60q has a delimiter or line break, which needs quotes; remove %s = %s",
 				advice.Column(c.Name), advice.Value(buf), advice.Option(quoteMode.Key), advice.Plain(quoteNone))
 		}
 	}
 	return bad
+}
+
+// mayCut reports whether cut may be true for a value of a column.
+func (q *quoting) mayCut(kind record.Kind, col arrow.Array) bool {
+	if texts, ok := col.(*array.String); ok {
+		return q.cut(texts.ValueBytes())
+	}
+	return !kind.Numeric() && !kind.Temporal() && kind != record.Boolean && kind != record.Null
 }
 
 // cut reports whether readers that know no quotes would cut a text.
