@@ -66,7 +66,7 @@ func TestEveryOptionCounts(t *testing.T) {
 
 // optionsOfTheEngine returns the options of a sink that the engine applies and tests.
 func optionsOfTheEngine(spec *option.Spec) []option.Option {
-	options := []option.Option{plugin.RoundingOption, plugin.OutOfRangeOption}
+	options := []option.Option{plugin.RoundingOption, plugin.OutOfRangeOption, plugin.RemoveNULOption}
 	if targets := spec.Find(plugin.TableTargets); targets != nil {
 		options = append(options, *targets)
 	}

@@ -23,6 +23,7 @@ func valuePolicy(source *SourceNode, f *plugin.SinkFactory, sink plugin.Resolved
 	default:
 		opts.Ignore(plugin.RoundingOption.Key, "the sink has no types that limit the digits of a value")
 	}
+	p.RemovesNUL = f.Spec.Find(plugin.RemoveNULOption.Key) != nil && opts.Bool(plugin.RemoveNULOption.Key)
 	return p
 }
 

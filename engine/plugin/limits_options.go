@@ -29,6 +29,11 @@ var OutOfRangeOption = option.Option{Key: "out_of_range", Group: option.Writing,
 	Doc: "What to do with a number or time beyond the range of its column, such as infinity. REJECT rejects the row. " +
 		"CLAMP writes the least or greatest value of the column, and NULL writes null; both are counted in the report. A key is never changed."}
 
+// RemoveNULOption is for sinks whose target may refuse the character U+0000. The engine applies it if the sink's spec has it.
+var RemoveNULOption = option.Option{Key: "remove_nul_characters", Group: option.Writing, Since: "0.4.0", Type: option.Bool, Default: false,
+	Doc: "Remove the character U+0000, which PostgreSQL cannot store, from texts and JSON. " +
+		"The report counts the changed values. A key is never changed."}
+
 // addLimitOptions adds the options of every sink, unless the spec has a version of its own.
 func addLimitOptions(spec *option.Spec) {
 	for _, o := range []option.Option{RoundingOption, OutOfRangeOption} {

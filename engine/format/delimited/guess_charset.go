@@ -29,7 +29,7 @@ func SampleText(ctx context.Context, f plugin.File) (_ *charset.Sample, isUTF8 b
 	sample := new(charset.Sample)
 	for sampled := 0; sampled < maxSampled && !sample.Full(); {
 		text := in.data()
-		if in.charset.recodes() || len(text) == 0 || bytes.IndexByte(text, 0) >= 0 {
+		if in.charset.recodes() || len(text) == 0 || isBinary(text) {
 			break
 		}
 		ascii := slices.IndexFunc(text, func(c byte) bool { return c >= utf8.RuneSelf })

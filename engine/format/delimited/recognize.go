@@ -31,7 +31,7 @@ func ReadHead(ctx context.Context, f plugin.File, opts *option.Values, enough fu
 	in.findLineEnds()
 	for {
 		h := Head{File: f, Text: in.data(), Last: in.eof}
-		if bytes.IndexByte(h.Text, 0) >= 0 {
+		if isBinary(h.Text) {
 			return Head{File: f}, in.charset, nil
 		}
 		if h.Last || in.full() || enough(h) {
@@ -44,6 +44,30 @@ func ReadHead(ctx context.Context, f plugin.File, opts *option.Values, enough fu
 			return Head{}, nil, err
 		}
 	}
+}
+
+// isBinary reports whether data has NUL bytes that are not stray characters or padding in a text. Such a text has hardly any other
+// control characters. Unlike UTF-16, it also has few NULs, or a line without any.
+func isBinary(data []byte) bool {
+	nuls := bytes.Count(data, []byte{0})
+	if nuls == 0 {
+		return false
+	}
+	controls := 0
+	for _, c := range data {
+		if c < ' ' && strings.IndexByte("\x00\x01\t\n\r", c) < 0 { // Hive separates fields by \x01
+			controls++
+		}
+	}
+	if controls > len(data)/100 {
+		return true
+	}
+	for line := range bytes.Lines(data) {
+		if len(bytes.TrimSpace(line)) > 0 && bytes.IndexByte(line, 0) < 0 {
+			return false
+		}
+	}
+	return nuls > len(data)/3
 }
 
 // Recognize determines how to read a file with one row per line. It returns nil if the file is not text. Without a
@@ -140,7 +164,7 @@ func GivenHeader(opts *option.Values) infer.Given {
 
 // fields splits the first rows at a delimiter, or not at all if that is "".
 func (h *Head) fields(given Lines, delim string, most int) ([][]string, error) {
-	_, rows := h.split(given, cmp.Or(delim, "\x00"), most)
+	_, rows := h.split(given, cmp.Or(delim, "\xff"), most) // UTF-8 has no such byte
 	switch {
 	case len(rows) == 0 && !h.Last:
 		return nil, advice.Errorf("the first row is longer than %d MiB", MaxRow>>20)

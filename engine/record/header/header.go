@@ -174,13 +174,17 @@ func filled(row []string) int {
 var DoubtText = advice.Define("the first row has the name of a column, but is read as data. "+
 	"If it is a header, %s and name the columns of the schema like those of the file", advice.Set("skip_header_row_number", ""))
 
-// Same reports whether a field of a header is the name of a column. Case, surrounding spaces and single quotes do not
-// matter.
+// Same reports whether a field of a header is the name of a column. Case and what Clean removes do not matter.
 func Same(field, column string) bool { return Fold(field) == Fold(column) }
 
 // Fold returns what names have in common if they are the Same.
 func Fold(name string) string {
-	return strings.ToLower(strings.ToUpper(strings.Trim(strings.TrimSpace(name), "'")))
+	return strings.ToLower(strings.ToUpper(Clean(name)))
+}
+
+// Clean returns a field of a header without NUL characters, and without surrounding spaces and single quotes.
+func Clean(field string) string {
+	return strings.Trim(strings.TrimSpace(strings.ReplaceAll(field, "\x00", "")), "'")
 }
 
 // index returns the field with a name among those found, or -1. position is used if the name appears several times.

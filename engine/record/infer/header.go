@@ -215,7 +215,7 @@ func Distinct(names []string) []string {
 		given[header.Fold(name)] = true
 	}
 	for i, name := range names {
-		name = strings.Trim(strings.TrimSpace(name), "'")
+		name = header.Clean(name)
 		plain := name
 		if name == "" {
 			name, plain = fmt.Sprintf("column%d", i+1), "column"

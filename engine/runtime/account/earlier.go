@@ -85,6 +85,9 @@ func noteSkippedValues(t *report.Table, sink plan.SinkTable, path []plan.Step, c
 	if sink.Values.NeedsLimits() && hasSkipped(path, counts) {
 		addNote(t, "values that rounding or out_of_range changed between the last checkpoint and a restart are not counted")
 	}
+	if sink.Values.RemovesNUL && hasSkipped(path, counts) {
+		addNote(t, "values that lost NUL characters between the last checkpoint and a restart are not counted")
+	}
 }
 
 func hasSkipped(path []plan.Step, counts map[string]int64) bool {

@@ -68,8 +68,7 @@ func (w *tableWriter) reject(b *record.Batch, row int, err error) {
 		err = advice.Errorf("%w; %s", err, advice.New(notExchanged))
 	}
 	if hasNUL(b, row) { // the character is invisible, and the server cannot search for it
-		const remedy = "if its NUL character is the cause, remove that in the source, or allow rejected rows with env.dirty.max-count"
-		err = advice.Errorf("%w; %s", err, advice.New(remedy))
+		err = advice.Errorf("%w; if its NUL character is the cause, %s", err, advice.Set(plugin.RemoveNULOption.Key, "true").InSink())
 	}
 	refused.Err = advice.Errorf("%s: %w", w.s.writing(), err)
 	rejected := plugin.DirtyRow{

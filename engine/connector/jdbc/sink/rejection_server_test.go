@@ -44,6 +44,16 @@ func namesItsRow(t *testing.T, db string) {
 	}
 }
 
+func TestANULCharacterNamesItsRowAndTheOption(t *testing.T) {
+	t.Parallel()
+	db := jdbctest.PostgresDB(t)
+	jdbctest.Exec(t, db, "CREATE TABLE people (id int PRIMARY KEY, name text)")
+	in := jdbctest.SchemaOf("id int", "name string")
+	s := mustSink(t, db, in, "generate_sink_sql = true\n table = people")
+	err := write(t, s, plugintest.Task(t, 1), batch(t, in, many(50, map[int]string{30: "+I|987654|a\x00b"})...))
+	jdbctest.WantError(t, err, "key id = 987654", "remove_nul_characters = true")
+}
+
 func TestViewersReadWhyAWriteIsDenied(t *testing.T) {
 	t.Parallel()
 	const create = "CREATE TABLE t (id int PRIMARY KEY, name text)"

@@ -53,6 +53,7 @@ func Spec() *option.Spec {
 		{Key: "primary_keys", Group: option.Table, Main: true, OnlyWith: "generate_sink_sql = true", Type: option.List, Doc: "Key columns. Default: those of the input table."},
 		{Key: "enable_upsert", Group: option.Writing, OnlyWith: "generate_sink_sql = true", Type: option.Bool, Default: true, Doc: "Write +I and +U as upserts. If false, they are written as INSERT and UPDATE."},
 		rounding,
+		plugin.RemoveNULOption,
 		{Key: "support_upsert_by_query_primary_key_exist", Group: option.Writing, Type: option.Bool, Default: false, Doc: "For databases without upsert.", NoEffect: "all supported databases have upserts."},
 		{Key: "support_upsert_by_insert_only", Group: option.Writing, OnlyWith: "generate_sink_sql = true", Type: option.Bool, Default: false, Doc: "Write +I and +U as plain INSERT."},
 		{Key: "is_primary_key_updated", Group: option.Writing, Type: option.Bool, Default: true, NoEffect: "an update never changes the key it was found by."},

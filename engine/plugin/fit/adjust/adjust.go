@@ -1,7 +1,7 @@
-// Package adjust applies the options rounding and out_of_range of a sink to batches.
+// Package adjust applies the options rounding, out_of_range and remove_nul_characters of a sink to batches.
 //
 // A [Table] is made from a [Policy], the input's types and the [fit.Limits] of the target's columns. For each value, a
-// judge (numbers.go, times.go) says whether it fits, and which value comes closest. [column.decide] says what follows.
+// judge (numbers.go, times.go, nul.go) says whether it fits, and which value comes closest. [column.decide] says what follows.
 //
 // The package never changes an input array, and does no I/O.
 package adjust
@@ -23,6 +23,8 @@ type Policy struct {
 	Range    Range
 	// Sentinels indicates that the input may have a record.Sentinel, which no writer may get.
 	Sentinels bool
+	// RemovesNUL indicates that texts lose the character U+0000.
+	RemovesNUL bool
 }
 
 // Rounding says what becomes of a value with more digits than its column keeps.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"sort"
+	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -23,6 +24,7 @@ const (
 	inexact           // it has too many digits
 	beyond            // it is less than the least value, or greater than the greatest
 	unordered         // NaN
+	hasNUL            // a text with the character U+0000
 )
 
 // action is what becomes of a value.
@@ -33,6 +35,7 @@ const (
 	round
 	clamp
 	nullify
+	strip  // its NUL characters are removed
 	refuse // its row is rejected
 )
 
@@ -76,6 +79,8 @@ func (c *column) prepare(in record.Column) {
 		c.scan = timeScanner(c.policy, in, c.limits)
 	case kind.Numeric(), kind == record.String && in.Numeral != nil:
 		c.scan = numberScanner(c.policy, in, c.limits)
+	case kind == record.String && c.policy.RemovesNUL:
+		c.scan = nulScanner(in)
 	}
 	if c.scan != nil {
 		c.print = textvalue.Printer(in.Type, textvalue.Options{DateTime: textvalue.DateTimeDashShort})
@@ -88,6 +93,10 @@ func (c *column) decide(v verdict) (a action, way *advice.Message) {
 	switch {
 	case v == inexact && p.Rounding == LeaveDigits:
 		return keep, nil
+	case v == hasNUL && c.inKey:
+		return refuse, advice.New("a value in a key is never changed, because its row could replace another: correct it in the source")
+	case v == hasNUL:
+		return strip, nil
 	case c.inKey:
 		return refuse, advice.New("a value in a key is never changed, because its row could replace another: %s", fit.WiderType)
 	case v == inexact && p.Rounding == RejectDigits:
@@ -155,6 +164,9 @@ func (c *column) problem(at int, v verdict, way *advice.Message) error {
 	name := advice.Column(c.name)
 	value := advice.Value(c.text(at))
 	target := advice.Plain(cmp.Or(c.limits.Declared, "the target"))
+	if v == hasNUL {
+		return advice.Add(advice.Errorf("column %s: %s has a NUL character", name, value), "%s", way)
+	}
 	if v == inexact {
 		return advice.Add(advice.Errorf("column %s: %s has more digits than %s keeps", name, value, target), "%s", way)
 	}
@@ -167,7 +179,7 @@ func (c *column) text(at int) string {
 	if s := record.SentinelAt(c.values, at); s != record.NoSentinel {
 		return s.String()
 	}
-	return fmt.Sprintf("%.60s", c.print(nil, c.values, at))
+	return strings.ReplaceAll(fmt.Sprintf("%.60s", c.print(nil, c.values, at)), "\x00", `\0`)
 }
 
 var widenOrReject = advice.Define("%s, or %s to reject such rows", fit.WiderType, advice.Set("out_of_range", "REJECT").InSink())
@@ -184,6 +196,11 @@ var reports = [...]report.Difference{
 		Code:   report.ValuesChanged,
 		Cause:  "values beyond the range of the target's type became its least or greatest value, because out_of_range is CLAMP",
 		Remedy: widenOrReject,
+	},
+	strip: {
+		Code:   report.ValuesChanged,
+		Cause:  "NUL characters were removed, because remove_nul_characters is true",
+		Remedy: "to keep them, store the column as bytes",
 	},
 	nullify: {
 		Code:   report.ValuesNulled,
