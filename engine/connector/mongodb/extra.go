@@ -7,8 +7,13 @@ import (
 
 	"seikan/engine/connector/mongodb/document"
 	"seikan/engine/foundation/report"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 )
+
+var withoutExtra = option.Option{Key: "without-extra-fields", Group: option.Reading, Since: "0.4.0", Type: option.List,
+	Doc: "Collections whose inferred columns lack `_extra_fields`, as `database.collection`. " +
+		"A document that needs that column is a rejected row."}
 
 // extraFields has, by table, the fields without a column that differences have named.
 type extraFields struct {

@@ -75,7 +75,7 @@ func TestWithAServer(t *testing.T) {
 		"replace": site.aFailedReplaceKeepsTheOldDocuments, "switch": site.aSwitchSurvivesKills, "first": site.deletingFirstIsAnnounced,
 		"cluster": site.aClusterSwitchesOnce, "encodings": site.collectionsKeepTheirEncoding, "ids": site.declaredIDsFindObjectIDs,
 		"micros": site.microsecondsAreTruncatedOutsideKeys, "narrow": site.narrowUsersKeepWriting, "cancel": site.cancelingEndsAWrite,
-		"mixed": site.mixedFieldsHaveTheChosenForm} {
+		"mixed": site.mixedFieldsHaveTheChosenForm, "existing": site.existingTablesNeedNoExtraColumn} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test(site{contract.NewShell(t), t, pymongo.Open(t, env, name), env["MONGODB_URL"], name})
@@ -119,6 +119,23 @@ assert first("/one.db", "SELECT count(*), count(to_city), count(_extra_fields) F
 assert first("/all.db", 'SELECT "to" FROM orders WHERE _id = 10000') == ('{"city":"Bern","zip":3000}',)`, s.Dir))
 	s.Fails(`10000.*field price: the string "free" does not fit`, s.Reads("", s.block("collection = orders, schema { fields { price = double } }"), ""))
 	s.Must(s.Reads("", s.block(`collection = orders, flat.sync-string = true, match.query = "{_id: 1}", match.projection = "{to: 1}"`), `{"data":"{\"_id\":1,\"to\":{\"city\":\"Bern\"}}"}`))
+}
+
+func (s site) existingTablesNeedNoExtraColumn() {
+	s.py.Run(fmt.Sprintf(`import sqlite3
+shop = sqlite3.connect(%q + "/shop.db")
+shop.execute("CREATE TABLE a (_id integer PRIMARY KEY, n integer)")
+rows = lambda table: shop.execute("SELECT * FROM " + table).fetchall()
+db.a.insert_many([{"_id": 1, "n": 1}, {"_id": 2, "n": 2}]); db.b.insert_one({"_id": 1})`, s.Dir))
+	s.Must(s.Run("copy", s.url("/a"), "sqlite:shop.db/a"))
+	s.Must(s.Run("copy", s.url(""), "sqlite:shop.db"))
+	s.py.Run(`assert rows("a") == [(1, 1), (2, 2)] and rows("b") == [(1, None)]; db.a.insert_one({"_id": 3, "n": "none"})`)
+	s.Fails("(?s)field n: no column holds.*--evolve", s.Run("copy", s.url("/a"), "sqlite:shop.db/a"))
+	s.py.Run(`db.a.replace_one({"_id": 3}, {"x.y": 1})`)
+	s.Fails("field x.y: no column holds", s.Run("copy", s.url("/a"), "sqlite:shop.db/a"))
+	s.Must(s.Reads("", s.block(`collection = b, without-extra-fields = ["existing.b"]`), `{"_id":1}`))
+	s.Must(s.Run("copy", s.url("/a"), "sqlite:shop.db/a", "--evolve"))
+	s.py.Run(`assert rows("a")[2] == (3, None, '{"x.y":1}'), rows("a")`)
 }
 
 func (s site) mixedFieldsHaveTheChosenForm() {

@@ -71,7 +71,7 @@ func init() {
 	spec := option.Spec{Name: pluginName, Options: ConnectionOptions, Example: `MongoDB { uri = "mongodb://localhost:27017", database = "shop", collection = "orders" }`}.
 		With(collectionOptions, option.Required("uri"))
 	spec.Summary = "Reads collections of MongoDB in parallel splits, with or without a schema."
-	source := spec.With(readOptions, option.OneOf("collection", "collection-pattern")).With(FormOptions)
+	source := spec.With(readOptions, option.OneOf("collection", "collection-pattern")).With(FormOptions).With([]option.Option{withoutExtra})
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: source, New: newSource, Connect: connect})
 	spec.Summary = "Inserts, upserts and deletes documents in MongoDB."
 	plugin.RegisterSink(&plugin.SinkFactory{Promises: promises, Prototype: (*sink)(nil),

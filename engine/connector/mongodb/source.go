@@ -36,6 +36,7 @@ type Reading struct {
 
 	usual              bool // see FormOptions
 	jsonFields         []string
+	withoutExtra       []string
 	nested             bool // see document.Sample.Columns
 	filter, projection bson.Raw
 	splitKey           string
@@ -81,6 +82,7 @@ func readingOf(opts *option.Values) (r Reading, err error) {
 	r = Reading{SplitBytes: opts.Int("partition.split-size"), FetchSize: opts.Int("fetch.size"), nested: opts.Given("collection"), splitKey: opts.String("partition.split-key"),
 		noTimeout: opts.Bool("cursor.no-timeout"), maxTime: time.Duration(opts.Int("max.time-min")) * time.Minute}
 	r.ChooseForms(opts)
+	r.withoutExtra = opts.List(withoutExtra.Key)
 	for key, into := range map[string]*bson.Raw{"match.query": &r.filter, "match.projection": &r.projection} {
 		if text := strings.TrimSpace(opts.String(key)); text != "" && text != "{}" {
 			if *into, err = parseQuery(text); err != nil {
@@ -201,6 +203,9 @@ func (s *Source) infer(ctx context.Context, c Client, t *table) (*record.Schema,
 	inferred := sample.Columns(s.reading.nested, keyed)
 	t.usual = sample.Usual(inferred, keyed)
 	schema.Columns = s.withUsualForms(t, inferred)
+	if slices.Contains(s.reading.withoutExtra, t.Path.String()) {
+		schema.Columns = slices.DeleteFunc(schema.Columns, func(c record.Column) bool { return c.Name == document.Extra })
+	}
 	if keyed && (s.job.NativeTypes || sample.HasMixedKey()) { // other jobs may have no right to read their target
 		t.respellings = sample.Respellings(schema.Columns[0])
 	}
@@ -217,6 +222,7 @@ func (s *Source) infer(ctx context.Context, c Client, t *table) (*record.Schema,
 // NewDecoder returns a decoder for the documents of one of Tables.
 func (s *Source) NewDecoder(t *record.Schema) *document.Decoder {
 	d := document.NewDecoder(t, s.zone)
+	d.Lossless = !s.reading.Followed && s.reading.Declared(t.Path) == nil
 	d.OmitsNulls = s.grows(t) && t.Index(document.Extra) >= 0
 	return d
 }

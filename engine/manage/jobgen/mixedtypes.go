@@ -25,7 +25,11 @@ const (
 const formSample = 16 << 20
 
 // ChooseForms gives fields with several types the type of most values, except where the target has them as JSON.
+// It also leaves out the column for other fields where an existing table lacks it.
 func (d *Database) ChooseForms(ctx context.Context) error {
+	if err := d.omitExtra(ctx); err != nil {
+		return err
+	}
 	if !choosesForms(d.From, d.To) {
 		return nil
 	}
@@ -38,6 +42,9 @@ func (d *Database) ChooseForms(ctx context.Context) error {
 
 // chooseForms is Database.ChooseForms for one table.
 func (c *Copy) chooseForms(ctx context.Context) error {
+	if err := c.omitExtra(ctx); err != nil {
+		return err
+	}
 	if !choosesForms(c.From, c.To) || c.From.Table == "" || c.Query != "" { // a query may rename the columns
 		return nil
 	}

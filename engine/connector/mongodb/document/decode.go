@@ -22,6 +22,8 @@ import (
 type Decoder struct {
 	// OmitsNulls keeps null fields without a column out of Extra, so that a later column for such a field changes no row.
 	OmitsNulls bool
+	// Lossless rejects a document that needs the column Extra if the table lacks it. Otherwise other fields are not read.
+	Lossless bool
 
 	table      *record.Schema
 	rows       *array.RecordBuilder
@@ -77,6 +79,10 @@ func (d *Decoder) Add(doc []byte) (err error) {
 			} else if v.Type != bsoncore.TypeNull {
 				d.countUnknown(name)
 			}
+		case !known && v.Type == bsoncore.TypeNull:
+		case d.keepsAll() && string(name) != ID && err == nil:
+			err = advice.Errorf("field %s: no column holds the %s %.100s; to keep such values, %s",
+				advice.Field(string(name)), advice.Plain(v.Type), advice.Value(v), addExtra)
 		case known && err == nil:
 			err = advice.Errorf(
 				"field %s: the %s %.100s does not fit the type %s; declare a type in schema that holds it, such as string",
@@ -99,6 +105,12 @@ func (d *Decoder) Add(doc []byte) (err error) {
 	}
 	return nil
 }
+
+var addExtra = advice.New("add the JSON column _extra_fields to the target, and remove the collection from without-extra-fields").
+	For(advice.Copy, "use --evolve, which adds the column _extra_fields")
+
+// keepsAll reports whether a value must be kept exactly by its column, or else by Extra.
+func (d *Decoder) keepsAll() bool { return d.extra >= 0 || (d.Lossless && d.all < 0) }
 
 func (d *Decoder) displace(c record.Column, v bsoncore.Value) {
 	isExpected := c.Comment == setsAside && !(c.Type.Kind.Numeric() && isNumber(v.Type))
@@ -151,7 +163,7 @@ func (d *Decoder) Release() { d.rows.Release() }
 func (d *Decoder) appender(b array.Builder, t record.Type, source string, m record.Meaning) appender {
 	add, nested := d.values(b, t, source, m), t.Kind >= record.Array
 	return func(v bsoncore.Value, write bool) bool {
-		if v.Type != bsoncore.TypeNull && (v.Type != bsoncore.TypeUndefined || d.extra >= 0) {
+		if v.Type != bsoncore.TypeNull && (v.Type != bsoncore.TypeUndefined || d.keepsAll()) {
 			return (!nested || !write || add(v, false)) && add(v, write) // a builder cannot take back half a value
 		}
 		if write {
@@ -163,7 +175,6 @@ func (d *Decoder) appender(b array.Builder, t record.Type, source string, m reco
 
 // values is appender for values that are not null.
 func (d *Decoder) values(builder array.Builder, t record.Type, source string, m record.Meaning) appender {
-	inferred := d.extra >= 0
 	switch b := builder.(type) {
 	case *array.StringBuilder:
 		return texts(b, asText, textSource(source))
@@ -186,7 +197,7 @@ func (d *Decoder) values(builder array.Builder, t record.Type, source string, m 
 	case *array.BinaryBuilder:
 		return scalars(b.Append, func(v bsoncore.Value) ([]byte, bool) {
 			subtype, data, ok := v.BinaryOK()
-			return data, ok && (subtype == bson.TypeBinaryGeneric || !inferred)
+			return data, ok && (subtype == bson.TypeBinaryGeneric || !d.keepsAll())
 		})
 	case *array.Date32Builder:
 		return scalars(b.Append, func(v bsoncore.Value) (arrow.Date32, bool) { return asDate(v, d.zone) })
@@ -195,7 +206,7 @@ func (d *Decoder) values(builder array.Builder, t record.Type, source string, m 
 	case *array.TimestampBuilder:
 		return scalars(b.Append, func(v bsoncore.Value) (arrow.Timestamp, bool) {
 			at, ok := asWrittenTimestamp(v, t, m, d.zone)
-			return at, ok && (v.Type == bsoncore.TypeDateTime || !inferred)
+			return at, ok && (v.Type == bsoncore.TypeDateTime || !d.keepsAll())
 		})
 	case *array.ListBuilder:
 		add := d.appender(b.ValueBuilder(), elementOf(t), source, m)
@@ -267,7 +278,7 @@ func (d *Decoder) members(b *array.StructBuilder, t record.Type, source string, 
 	add := containers(bsoncore.TypeEmbeddedDocument, b.Append, func(name []byte, v bsoncore.Value, write bool) bool {
 		i, known := index[string(name)]
 		if !known || filled[i] {
-			return !known && d.extra < 0
+			return !known && !d.keepsAll()
 		}
 		filled[i] = true
 		return members[i](v, write)
