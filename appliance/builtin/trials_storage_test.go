@@ -124,12 +124,16 @@ func fileSource(format string) trial {
 	for _, job := range jobs[:2] { // for archive_as_directory
 		jobs = append(jobs, strings.Replace(job, "${dir}/out", "${dir}/out.zip/out", 1))
 	}
-	return trial{
+	t := trial{
 		variant: format,
 		zipped:  true,
 		before:  []string{writeFiles(source, written, `have_partition = true, partition_by = [id], partition_dir_expression = "dt=2024-01-0${v0}", is_partition_field_write_in_file = true`)},
 		jobs:    jobs,
 	}
+	if format == "binary" { // for binary_all_files
+		t.before = append(t.before, strings.Replace(t.before[0], "${dir}/out", "${dir}/out/_hidden", 1))
+	}
+	return t
 }
 
 func fileSink(format string) trial {

@@ -97,7 +97,8 @@ func (r *copyRequest) addJobFlags(f *pflag.FlagSet) {
 	f.BoolVar(&r.evolve, "evolve", false, "add the columns that the target table lacks, and widen those that are too narrow")
 	r.addFlags(f, "the source, or else of the sink; sink.KEY is always for the sink", "that a database source runs, or that transforms the rows of any other source")
 	r.extras.addFlags(f)
-	f.StringVar(&r.format, "format", "", "`NAME` of the format to write, if the target's name does not imply one: csv, json, parquet, orc, avro, excel, xml or text")
+	f.StringVar(&r.format, "format", "", "`NAME` of the format to write, if the target's name does not imply one: "+
+		"csv, json, parquet, orc, avro, excel, xml or text; binary copies files unchanged")
 	f.StringVar(&r.typesMode, "types", jobgen.NativeTypes,
 		"`MODE` of new targets: native keeps UUIDs, JSON and instants as such; compatible creates the types of SeaTunnel job files")
 	f.StringSliceVar(&r.tables, "tables", nil, "copy only the tables that match `PATTERN`, such as orders, 'order_*' or 'sales.*' (repeatable)")
@@ -152,13 +153,14 @@ func (r *copyRequest) define(t *terminal) (jobgen.Copy, error) {
 			to.Path = to.Absolute()
 		}
 	}
-	if r.replace {
+	if r.replace && r.format != jobgen.BinaryFormat {
 		c.To.LimitReplacing(r.yes, r.print)
 	}
 	if !r.print && strings.Contains(c.From.Password.Text+" "+c.To.Password.Text, "${") { // the job file would take it for a variable
 		return c, errors.New("copy cannot use a password that contains ${ from the environment or a password file; put it into the URL, with %24 for $")
 	}
-	return c, nil
+	c.Format = r.format
+	return c, c.CheckFlags()
 }
 
 // defineTable completes the copy of a single table, or says which flags do not apply to it.

@@ -141,6 +141,8 @@ type TargetInfo struct {
 	NumberDigits int
 	// Arrays indicates that a new column can be an array of single values, although the Scheme is Flat.
 	Arrays bool
+	// IgnoresCase indicates that two columns cannot have names that differ only in case.
+	IgnoresCase bool
 	// Holds reports whether a new column of a type keeps all values of that type.
 	Holds func(record.Type) bool
 }

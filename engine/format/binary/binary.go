@@ -37,6 +37,10 @@ var (
 		Doc: "binary: read each file as one row, for a sink or transform that needs whole files. They may have up to 256 MiB."}
 )
 
+// AllFiles is the option with which a source skips no file for its name or its size.
+var AllFiles = option.Option{Key: "binary_all_files", Since: "0.4.0", Type: option.Bool, Default: false,
+	Doc: "binary: also read empty files, hidden files and folders, and names such as `_SUCCESS` or `a.tmp`."}
+
 // The columns of the rows, in order.
 const (
 	Data         = "data"
@@ -54,7 +58,9 @@ func (Format) Name() string { return "binary" }
 func (Format) Suffix() string { return "" }
 
 // ReadOptions implements plugin.Format.
-func (Format) ReadOptions() []option.Option { return []option.Option{chunkSize, completeFiles} }
+func (Format) ReadOptions() []option.Option {
+	return []option.Option{chunkSize, completeFiles, AllFiles}
+}
 
 // WriteOptions implements plugin.Format.
 func (Format) WriteOptions() []option.Option { return nil }
@@ -83,14 +89,15 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 	}
 	if opts.Bool(completeFiles.Key) {
 		opts.Ignore(chunkSize.Key, "binary_complete_file_mode reads whole files")
-		return reading{schema, 0}, nil
+		return reading{schema, 0, opts.Bool(AllFiles.Key)}, nil
 	}
-	return reading{schema, int(opts.Int(chunkSize.Key))}, nil
+	return reading{schema, int(opts.Int(chunkSize.Key)), opts.Bool(AllFiles.Key)}, nil
 }
 
 type reading struct {
-	schema *record.Schema
-	part   int // bytes in a part, or 0 for whole files
+	schema     *record.Schema
+	part       int  // bytes in a part, or 0 for whole files
+	keepsEmpty bool // an empty file is one empty part
 }
 
 // Schema implements plugin.FileReading.
@@ -108,6 +115,7 @@ func (g reading) Open(ctx context.Context, task plugin.Task, split plugin.Split,
 	if len(split.At.Token) == 8 {
 		r.offset = int64(binary.BigEndian.Uint64(split.At.Token))
 	}
+	r.keepsEmpty = g.keepsEmpty
 	r.size = f.Size() - r.offset
 	if r.part == 0 && r.size > maxFile {
 		return nil, r.tooLarge()
@@ -146,6 +154,7 @@ type reader struct {
 	in             io.Reader
 	closer         io.Closer
 	part           int // see reading
+	keepsEmpty     bool
 	maxRows        int
 	next           int64 // number of the next part
 	offset         int64 // where it begins
@@ -171,24 +180,24 @@ func (r *reader) Next(ctx context.Context) (*record.Batch, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(content) == 0 {
+	if len(content) == 0 && (r.next > 0 || !r.keepsEmpty) {
 		return nil, plugin.ErrEnd
 	}
 	size := r.part
 	if size == 0 {
-		size = len(content)
+		size = max(len(content), 1)
 	}
 	b := array.NewRecordBuilder(memory.DefaultAllocator, r.schema.Arrow())
 	defer b.Release()
 	data := b.Field(0).(*array.BinaryBuilder)
 	names := b.Field(1).(*array.StringBuilder)
 	index := b.Field(2).(*array.Int64Builder)
-	parts := (len(content) + size - 1) / size
+	parts := max((len(content)+size-1)/size, 1)
 	b.Reserve(parts)
 	data.ReserveData(len(content))
 	names.ReserveData(parts * len(r.relative))
 	from := r.position()
-	for at := 0; at < len(content); at += size {
+	for at := 0; at < parts*size; at += size {
 		data.Append(content[at:min(at+size, len(content))])
 		names.Append(r.relative)
 		index.Append(r.next)

@@ -2,6 +2,7 @@ package xml
 
 import (
 	"encoding/xml"
+	"slices"
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/record/textvalue"
@@ -11,8 +12,9 @@ import (
 func (r *row) enter(s *scanner, t xml.StartElement) {
 	switch {
 	case len(s.path) == r.depth+1:
-		r.child(s, t.Name.Local)
-		s.fieldAttributes(r, t.Name.Local, t.Attr)
+		field := s.fieldName(s.path[r.depth])
+		r.child(s, field)
+		s.fieldAttributes(r, field, t.Attr)
 	case r.in >= 0 && r.inDepth == r.depth+1:
 		nested := advice.Errorf("field %q holds another element, %s", advice.Field(s.names.Columns[r.in]), advice.Value(t.Name.Local))
 		r.fail(advice.Add(nested, "expected only text. Leave the column out of the schema, or name inner rows in xml_row_tag"))
@@ -21,9 +23,18 @@ func (r *row) enter(s *scanner, t xml.StartElement) {
 	}
 }
 
+// fieldName returns the name of an element or attribute of a row without its prefix, unless the schema names it with the prefix.
+func (s *scanner) fieldName(full string) string {
+	short := local(full)
+	if short != full && (s.parents[full] || slices.Contains(s.names.Columns, full)) {
+		return full
+	}
+	return short
+}
+
 // child handles an element directly inside the row.
-func (r *row) child(s *scanner, local string) {
-	column := s.names.Column([]byte(local))
+func (r *row) child(s *scanner, field string) {
+	column := s.names.Column([]byte(field))
 	if column < 0 {
 		return
 	}
@@ -34,7 +45,7 @@ func (r *row) child(s *scanner, local string) {
 	case c.attribute, c.borrowed:
 		*c = cell{text: c.text[:0]}
 	case c.given:
-		r.fail(advice.Errorf("element %s appears twice in the row", advice.Value(local)))
+		r.fail(advice.Errorf("element %s appears twice in the row", advice.Value(field)))
 	}
 	r.in, r.inDepth = column, len(s.path)
 	c.given = true
@@ -47,7 +58,7 @@ func (r *row) descendant(s *scanner, t xml.StartElement) {
 		r.cells[r.in] = cell{text: r.cells[r.in].text[:0]}
 		r.in = -1
 	}
-	parent := local(s.path[r.depth])
+	parent := s.fieldName(s.path[r.depth])
 	if !s.parents[parent] {
 		return
 	}

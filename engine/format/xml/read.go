@@ -290,7 +290,7 @@ func (s *scanner) begin() {
 		if !isData(a) && s.reading.values.Strictness != textvalue.Lenient {
 			continue
 		}
-		column := s.names.Column([]byte(a.Name.Local))
+		column := s.names.Column([]byte(s.fieldName(name(a.Name))))
 		if column < 0 {
 			continue
 		}

@@ -29,8 +29,11 @@ type element struct {
 	count      int
 	children   []*element // in the order in which they appear first
 	attributes []string
-	last       int  // number of the parent in which one was seen last
-	repeats    bool // a parent has several of them
+	last       int        // number of the parent in which one was seen last
+	repeats    bool       // a parent has several of them
+	namesakes  []*element // siblings whose names differ only in the prefix
+	clashes    bool       // see noteClashes
+	prefixed   []prefixedAttribute
 }
 
 func (e *element) child(name string) *element {
@@ -40,6 +43,12 @@ func (e *element) child(name string) *element {
 		}
 	}
 	c := &element{name: name, parent: e}
+	for _, other := range e.children {
+		if local(other.name) == local(name) && len(c.namesakes) < maxNamesakes {
+			c.namesakes = append(c.namesakes, other)
+			other.namesakes = append(other.namesakes, c)
+		}
+	}
 	e.children = append(e.children, c)
 	return c
 }
@@ -151,6 +160,7 @@ func (s *scanner) structure(ctx context.Context, size int64) (*element, error) {
 					names = names + 1
 				}
 			}
+			e.noteClashes(t.Attr)
 			if names > infer.MaxColumns {
 				return nil, retry.Permanent(infer.ErrTooWide)
 			}
@@ -230,12 +240,21 @@ func describe(root *element, rows []*element, outer int) *plugin.Recognized {
 		for _, a := range attributes {
 			add(a, "@"+a)
 		}
+		for _, a := range row.prefixed {
+			out.Prefixed = append(out.Prefixed, a.name)
+			if a.clashes {
+				add(a.name, "@"+a.name)
+			}
+		}
 		if row.text {
 			add(local(row.name)+textSuffix, "the text of "+row.name)
 		}
 		for _, c := range row.children {
 			if !c.repeats && len(c.children) == 0 {
-				attributesOnly = !c.describe(local(c.name), c.name, read, add) && attributesOnly
+				attributesOnly = !c.describe(c.column(), c.name, read, add) && attributesOnly
+			}
+			if c.column() != c.name {
+				out.Prefixed = append(out.Prefixed, c.name)
 			}
 		}
 	}
@@ -243,7 +262,7 @@ func describe(root *element, rows []*element, outer int) *plugin.Recognized {
 	for _, row := range rows {
 		for _, c := range row.children {
 			if !c.repeats && len(c.children) > 0 {
-				c.describe(local(c.name), c.name, read, add)
+				c.describe(c.column(), c.name, read, add)
 			}
 		}
 	}
@@ -260,7 +279,7 @@ func describe(root *element, rows []*element, outer int) *plugin.Recognized {
 // describe adds the columns of a field and of the elements in it that do not repeat. It reports whether its own text is one.
 func (e *element) describe(column, origin string, read map[*element]bool, add func(column, origin string)) (hasText bool) {
 	leaf := len(e.children) == 0
-	hasText = leaf && (e.text || len(e.attributes) == 0)
+	hasText = e.isValue()
 	read[e] = leaf || !e.text && len(e.attributes) > 0
 	if hasText {
 		add(column, origin)

@@ -16,6 +16,7 @@ import (
 	"seikan/engine/record"
 	"seikan/engine/record/infer"
 	"seikan/engine/record/textvalue"
+	"seikan/engine/transform/expr/syntax"
 )
 
 // Copy copies one table, or the sheets of a workbook, from one place to another.
@@ -65,6 +66,18 @@ type table struct {
 	header []string
 }
 
+// CheckFlags returns a UsageError if the copy would ignore a part of what the command line asks for.
+func (c Copy) CheckFlags() error {
+	if c.Format == BinaryFormat {
+		return c.checkBinary()
+	}
+	if query, err := syntax.ParseSelect(c.Query); err == nil && query.Distinct { // the plan reports other errors
+		return usage("--query cannot use DISTINCT with this source, because it sees one row at a time; " +
+			"copy the rows to a database such as sqlite:rows.db/rows, and query that")
+	}
+	return nil
+}
+
 // Print returns a job file for the user to keep.
 func (c Copy) Print(ctx context.Context) (*Job, error) {
 	if err := c.checkCursors(); err != nil {
@@ -91,6 +104,9 @@ func (c Copy) ToCompare(ctx context.Context) (*Job, error) {
 func (c Copy) draft(ctx context.Context, size int64, printed bool) (*Job, error) {
 	if _, err := c.To.sinkBlock(c.WriteRequest); err != nil { // before any data is read
 		return nil, err
+	}
+	if c.Format == BinaryFormat {
+		return c.draftBinary(ctx, printed)
 	}
 	if err := c.keepLocalTimes(ctx, printed); err != nil {
 		return nil, err
@@ -260,6 +276,7 @@ func (c Copy) inferTarget(stored, described plugin.TargetInfo, printed bool) inf
 		target.Holds = func(t record.Type) bool { return t.Kind != record.Time || !t.Nanos() }
 	}
 	target.Keys = c.keys()
+	target.IgnoresCase = stored.IgnoresCase
 	target.Native = isNative(c.Env)
 	target.NumberDigits = stored.NumberDigits
 	target.Decimal = c.decimalColumns(described)

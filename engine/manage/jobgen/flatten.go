@@ -13,12 +13,13 @@ import (
 // FlatQuery returns the query that makes a column of each nested field, for targets whose columns hold single values. It is "" if the
 // columns need no change.
 func (s *Inspection) FlatQuery(table string) string {
-	return flatQuery(table, infer.Flatten(s.Source.Tables()[0].Columns, nil, nil))
+	return flatQuery(table, infer.Flatten(s.Source.Tables()[0].Columns, infer.Target{}))
 }
 
 // flatten is FlatQuery for the target of a table, with a note for each new column that lacks its usual name.
 func (t table) flatten() (query string, notes []*advice.Message, _ error) {
-	columns := infer.Flatten(t.chosen.arriving(t.Source.Tables()[0].Columns), t.stored.Columns, slices.Concat(t.stored.Omitted, t.header))
+	target := infer.Target{Existing: t.stored.Columns, Omitted: slices.Concat(t.stored.Omitted, t.header), IgnoresCase: t.stored.IgnoresCase}
+	columns := infer.Flatten(t.chosen.arriving(t.Source.Tables()[0].Columns), target)
 	stored := slices.Concat(t.storedColumns(), t.header)
 	if err := checkAmbiguous(t.name, columns, stored); err != nil {
 		return "", nil, err

@@ -143,6 +143,7 @@ func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) 
 		if s.Format == "excel" { // cells have no spelling to keep
 			target.Verbatim = infer.VerbatimNone
 		}
+		s.addPrefixed(target)
 		if target.TakesNested != nil {
 			s.Values.DropUnless(s.Nested, target.TakesNested)
 		}
@@ -166,6 +167,17 @@ func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) 
 	}
 	s.Source, err = s.newSource(ctx)
 	return err
+}
+
+// addPrefixed adds the columns that the target has for fields with a prefix, so that such a field goes there from every file.
+func (s *Inspection) addPrefixed(target infer.Target) {
+	stored := slices.Concat((&record.Schema{Columns: target.Existing}).Names(), target.Omitted)
+	for _, name := range s.Prefixed {
+		inFiles := target.InFiles != nil && !target.InFiles(name).Equal(record.Type{})
+		if inFiles || slices.Contains(stored, name) {
+			s.Values.Columns([]string{name})
+		}
+	}
 }
 
 // ErrOwnTypes is the error for Endpoint.AllText of data whose types are not guessed.

@@ -47,14 +47,18 @@ func (c Copy) Run(ctx context.Context, r Runner) error {
 	if err := c.checkCursors(); err != nil {
 		return err
 	}
-	singleFile := c.To.Stream || c.To.IsFile()
+	isFile := c.To.IsFile()
+	if c.Format == BinaryFormat {
+		isFile = c.To.namesBinaryFile()
+	}
+	singleFile := c.To.Stream || isFile
 	if singleFile && (hasKey(c.Env, "parallelism") || hasKey(c.Env, "checkpoint.interval")) {
 		return usage("a single file is written by one writer at once; for parallelism or checkpoints, copy to a folder")
 	}
 	switch {
 	case c.To.Stream:
 		return c.toStream(ctx, r)
-	case c.To.IsFile():
+	case isFile:
 		return c.toFile(ctx, r)
 	}
 	return c.run(ctx, r)

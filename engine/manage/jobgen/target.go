@@ -47,6 +47,8 @@ func (p Endpoint) fileOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	case r.Evolve:
 		return nil, advice.New("new files get the columns of the source, so --evolve is only for databases").
 			For(advice.Console, "new files get the columns of the source")
+	case r.Format == BinaryFormat:
+		return p.binaryOptions(r), nil
 	case err != nil:
 		return nil, err
 	}
@@ -179,7 +181,7 @@ func kindOf(path, format string) (kind, error) {
 	if format != "" && format != k.format {
 		i := slices.IndexFunc(kinds, func(k kind) bool { return k.format == format })
 		if i < 0 {
-			return k, fmt.Errorf("unknown format %q; expected csv, json, parquet, orc, avro, excel, xml or text", format)
+			return k, fmt.Errorf("unknown format %q; expected csv, json, parquet, orc, avro, excel, xml, text or binary", format)
 		}
 		extension := k.extension
 		k = kinds[i]

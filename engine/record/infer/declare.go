@@ -32,6 +32,8 @@ type Target struct {
 	Flat bool
 	// Arrays exempts from Flat the lists whose elements are single values of one type.
 	Arrays bool
+	// IgnoresCase indicates that two columns cannot have names that differ only in case.
+	IgnoresCase bool
 	// Verbatim says which values the target writes as text anyway, so that they can keep their spelling.
 	Verbatim Verbatim
 	// Holds reports whether a new column of a type keeps all values of the type. It may be nil.

@@ -36,21 +36,21 @@ func (n nameCounts) of(name string) int { return n[strings.ToLower(name)] }
 
 // Flatten returns a column for each single value of some columns. The names do not depend on the order: in a collision, the
 // top-level field keeps its name, and the others get names that only their paths determine. A field whose table has such a name
-// keeps it without a collision, too. existing and omitted are as in Target; a row stays whole if it is among existing.
-func Flatten(columns, existing []record.Column, omitted []string) []FlatColumn {
+// keeps it without a collision, too. A row stays whole if it is among the Existing columns of the target.
+func Flatten(columns []record.Column, target Target) []FlatColumn {
 	fields := make([]record.Field, len(columns))
 	for i, c := range columns {
 		fields[i] = record.Field{Name: c.Name, Type: c.Type}
 	}
 	stored := nameCounts{}
-	for _, c := range existing {
+	for _, c := range target.Existing {
 		stored.add(c.Name)
 	}
 	ofValues := usualNamesOf(leaves(nil, fields, func(FlatColumn) bool { return false }))
 	flat := leaves(nil, fields, func(row FlatColumn) bool {
 		return stored.of(row.UsualName()) > 0 && ofValues.of(row.UsualName()) == 0
 	})
-	for _, name := range omitted {
+	for _, name := range target.Omitted {
 		stored.add(name)
 	}
 	topLevel := nameCounts{}
@@ -68,7 +68,7 @@ func Flatten(columns, existing []record.Column, omitted []string) []FlatColumn {
 		if len(c.Path) == 1 {
 			rivals = topLevel
 		}
-		collides := nested && rivals.of(c.UsualName()) > 1
+		collides := (nested || target.IgnoresCase) && rivals.of(c.UsualName()) > 1
 		flat[i].Name = c.UsualName()
 		if collides || stored.of(c.uniqueName()) > 0 {
 			flat[i].Name = c.uniqueName()
@@ -107,7 +107,7 @@ func (t *Table) flatNames(target Target) map[*value]string {
 		byName[m.name] = m
 	}
 	names := map[*value]string{}
-	for _, c := range Flatten(columns, target.Existing, target.Omitted) {
+	for _, c := range Flatten(columns, target) {
 		v := byName[c.Path[0]]
 		for _, name := range c.Path[1:] {
 			v = v.members[v.index[name]]

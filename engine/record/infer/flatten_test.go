@@ -30,7 +30,7 @@ func TestFlatNamesDoNotDependOnTheOrder(t *testing.T) {
 		for range 2 {
 			slices.Reverse(declared.Columns)
 			var names []string
-			for _, column := range infer.Flatten(declared.Columns, nil, strings.Fields(c.stored)) {
+			for _, column := range infer.Flatten(declared.Columns, infer.Target{Omitted: strings.Fields(c.stored)}) {
 				names = append(names, strings.Join(column.Path, ".")+"="+column.Name)
 			}
 			slices.Sort(names)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/dlclark/regexp2"
 
+	"seikan/engine/format/binary"
 	"seikan/engine/format/compress"
 	"seikan/engine/jobfile/option"
 )
@@ -39,10 +40,12 @@ type filter struct {
 	start, end time.Time       // when the file was modified: from start to before end. Zero times are no limits
 	settled    time.Time       // files that were modified later may be incomplete; zero if age does not matter
 	archives   archiveMode
+	all        bool // see binary.AllFiles
 }
 
 func newFilter(opts *option.Values) (filter, error) {
 	f := filter{shallow: !opts.Bool("recursive_file_scan"), partitions: opts.List("read_partitions")}
+	f.all = opts.String("file_format_type") == binaryFormat && opts.Bool(binary.AllFiles.Key)
 	if e := strings.ToLower(strings.TrimPrefix(opts.String("filename_extension"), ".")); e != "" {
 		f.extension = "." + e
 	}
@@ -110,7 +113,7 @@ func (f filter) take(e Info, out *listResult) error {
 		return e.Unreadable
 	case f.tooRecent(e):
 		out.recent = append(out.recent, e.Path)
-	case e.Size == 0:
+	case e.Size == 0 && !f.all:
 		out.empty++
 	default:
 		out.files.add(e)

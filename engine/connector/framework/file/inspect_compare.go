@@ -105,6 +105,7 @@ func merge(s *plugin.Inspection, f inspectedFile, first string) []*advice.Messag
 		s.Sheets = slices.Concat(s.Sheets, missing(append([]string{f.Sheet}, s.Sheets...), f.Sheets))
 		s.Hidden = slices.Concat(s.Hidden, missing(s.Hidden, f.Hidden))
 	}
+	s.Prefixed = slices.Concat(s.Prefixed, missing(s.Prefixed, f.Prefixed))
 	s.Nested = slices.Concat(s.Nested, missing(s.Nested, f.Nested))
 	s.Partial = s.Partial || f.Partial
 	return notes

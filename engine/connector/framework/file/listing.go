@@ -87,6 +87,14 @@ func hidden(base string) bool {
 	return strings.HasPrefix(base, ".") || strings.HasPrefix(base, "~$") || isMarker || isOfDesktop
 }
 
+// hides reports whether the filter skips a file or directory for being hidden. The working files of sinks are never read.
+func (f filter) hides(base string) bool {
+	if f.all {
+		return strings.HasPrefix(base, ".seikan-")
+	}
+	return hidden(base)
+}
+
 // unfinished reports whether a name is one that programs give to files while they upload, copy or download them.
 func unfinished(base string) bool {
 	return slices.Contains([]string{"._copying_", ".filepart", ".crdownload", ".partial", ".part", ".tmp"}, strings.ToLower(path.Ext(base)))
@@ -128,7 +136,7 @@ func (f filter) walk(ctx context.Context, sys System, dir string, depth int, out
 	for _, e := range entries {
 		if !e.Dir {
 			err = f.file(e, out)
-		} else if !hidden(path.Base(e.Path)) && !f.shallow {
+		} else if !f.hides(path.Base(e.Path)) && !f.shallow {
 			err = f.walk(ctx, sys, e.Path, depth+1, out)
 		}
 		if err != nil {
@@ -141,12 +149,12 @@ func (f filter) walk(ctx context.Context, sys System, dir string, depth int, out
 // file adds a file to out unless it is hidden, unfinished or not selected.
 func (f filter) file(e Info, out *listResult) error {
 	switch base := path.Base(e.Path); {
-	case hidden(base):
+	case f.hides(base):
 		out.hidden++
 		if base[0] == '_' && path.Ext(base) != "" {
 			out.underscored = append(out.underscored, e.Path)
 		}
-	case unfinished(base) && !f.asksFor(path.Ext(base)):
+	case unfinished(base) && !f.all && !f.asksFor(path.Ext(base)):
 		out.unfinished = append(out.unfinished, e.Path)
 	case f.mayBeArchive(e):
 		return f.candidate(e, out)
@@ -159,7 +167,7 @@ func (f filter) file(e Info, out *listResult) error {
 // below is file for one at any depth below root. Files in hidden directories do not count.
 func (f filter) below(root string, e Info, out *listResult) error {
 	for dir := path.Dir(relative(root, e.Path)); dir != "." && dir != "/"; dir = path.Dir(dir) {
-		if hidden(path.Base(dir)) {
+		if f.hides(path.Base(dir)) {
 			return nil
 		}
 	}

@@ -33,7 +33,7 @@ var replaceFiles = option.Option{Key: ReplaceFilesKey, Group: option.Writing, Ty
 	Choices: []string{ReplaceAll, ReplaceFormat, ReplaceOwn, ReplaceName}, Default: ReplaceAll,
 	Doc: "What DROP_DATA and RECREATE_SCHEMA delete in `path`. ALL: everything. OWN: only files that a Seikan sink has named; " +
 		"the job does not start if there are other files of its format. FORMAT: those files, too. " +
-		"NAME needs no save mode, and overwrites only the one file that the job writes."}
+		"NAME needs no save mode, and overwrites only the one file that the job writes, or the binary files of the same names."}
 
 // scope is a value of replace_files other than NAME, as its index in the choices. A lower one deletes more.
 type scope int
@@ -56,15 +56,17 @@ func (s *sink) chooseScope() error {
 	}
 	s.scope = scope(slices.Index(replaceFiles.Choices, s.opts.String(ReplaceFilesKey)))
 	if s.scope != scopeAll && s.binary() {
-		return s.opts.Problem(ReplaceFilesKey, "", "binary files have any names, so only ALL can replace them")
+		return s.opts.Problem(ReplaceFilesKey, "", "binary files have any names, so only ALL or NAME can replace them")
 	}
 	return nil
 }
 
-// checkOverwriting fails unless NAME stands for exactly one file, which no other table of the job writes.
+// checkOverwriting fails unless NAME stands for exactly one file, or for binary files with their own names, and no other table of the job
+// writes there.
 func (s *sink) checkOverwriting() error {
-	oneFile := s.single && s.layout == nil && !strings.Contains(s.naming.expression, "${") && s.sharing <= 1
-	if oneFile && !s.direct && s.replaces == replacesNothing {
+	oneFile := s.single && s.layout == nil && !strings.Contains(s.naming.expression, "${")
+	ownNames := s.binary() && s.naming.expression == ""
+	if (oneFile || ownNames) && s.sharing <= 1 && !s.direct && s.replaces == replacesNothing {
 		return nil
 	}
 	return s.opts.Problem(ReplaceFilesKey, "", "NAME needs one table, single_file_mode and a fixed name, without direct uploads or a save mode that deletes")
@@ -83,7 +85,7 @@ func (s *sink) checkOneTransaction(job plugin.Job) error {
 // mayOverwrite reports whether NAME covers a file. After the first transaction, the existing file may be the job's own.
 func (s *sink) mayOverwrite(t *transaction, f written) bool {
 	isFirst := strings.HasSuffix(t.Dir, "_1") // see transactionName
-	return s.overwrites && isFirst && f.Name == s.naming.expression+s.naming.extension
+	return s.overwrites && isFirst && (s.binary() || f.Name == s.naming.expression+s.naming.extension)
 }
 
 // inventory has the data files below a directory that a sink may be asked to delete.

@@ -87,6 +87,7 @@ func (s *sink) CountRows(ctx context.Context) (rows int64, err error) {
 func (s *sink) Inspect(ctx context.Context) (plugin.TargetInfo, error) {
 	out := plugin.TargetInfo{Holds: s.holdsExactly, NumberDigits: s.Dialect.Traits().NumberDigits}
 	list, _ := s.Dialect.Declare(record.Column{Type: record.ArrayOf(record.Of(record.BigInt))}, true) // "" if there is none
+	out.IgnoresCase = s.own == nil && s.Dialect.SameName("a", "A")
 	out.Arrays = strings.HasSuffix(list, "[]")
 	out.Transactional = s.own == nil && s.hasLongTransactions()
 	file := s.Dialect.File(s.c.Endpoint)
