@@ -5,11 +5,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"sync"
 	"time"
 
+	ice "github.com/apache/iceberg-go"
+
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/release"
 )
 
 const (
@@ -17,6 +21,8 @@ const (
 	maintenanceShare = 4
 	// maintenanceBurst is how much unused time it may save up.
 	maintenanceBurst = 10 * time.Second
+	// defaultMaxSnapshots keeps the metadata below half a megabyte, and gives the readers of a busy mirror about an hour.
+	defaultMaxSnapshots = "500"
 )
 
 // budget is the time that the tables of a sink may spend on maintenance.
@@ -60,8 +66,29 @@ func (c *committer) maintain(ctx context.Context, t *catalog.Table) {
 			}
 			return e.Compact(ctx)
 		})
-		if err = cmp.Or(err, table.Expire(ctx, cmp.Or(compacted, t), c.branch, c.task.Now())); err != nil && ctx.Err() == nil && !errors.Is(err, catalog.ErrConflict) {
+		err = cmp.Or(err, c.expire(ctx, cmp.Or(compacted, t)))
+		if err != nil && ctx.Err() == nil && !errors.Is(err, catalog.ErrConflict) {
 			c.warnings.Warn(c.task.Log, fmt.Sprint(c.task.Now().Hour()), "table maintenance has failed, and is tried again after the next commit", "table", c.name.String(), "error", err)
 		}
 	})
+}
+
+// expire does a round of expiry. An invalid limit does not stop the expiry by age.
+func (c *committer) expire(ctx context.Context, t *catalog.Table) error {
+	text := cmp.Or(c.writeProperties[table.MaxSnapshots], t.Properties[table.MaxSnapshots], "0")
+	limit, err := strconv.Atoi(text)
+	if err != nil || limit < 0 {
+		limit = 0
+		err = fmt.Errorf("property %s is %q; expected a number of snapshots, or 0 for no limit", table.MaxSnapshots, text)
+	}
+	return errors.Join(err, table.Expire(ctx, t, c.branch, limit, c.task.Now()))
+}
+
+// limitHistory adds the default limit to the properties of a new table, unless the job has chosen a retention. The limit is
+// not part of the definition, because RECREATE_SCHEMA would then drop the tables of earlier releases.
+func (s *sink) limitHistory(properties ice.Properties) {
+	chosen := properties[table.MaxSnapshots] != "" || properties[table.MaxSnapshotAge] != ""
+	if !chosen && s.job.Has(release.SnapshotLimits) {
+		properties[table.MaxSnapshots] = defaultMaxSnapshots
+	}
 }

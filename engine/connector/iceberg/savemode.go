@@ -187,6 +187,7 @@ func (s *sink) CountTarget(ctx context.Context, task plugin.Task, limit int64) (
 func (t target) Create(ctx context.Context) error {
 	d, err := t.definition()
 	if err == nil {
+		t.limitHistory(d.Properties)
 		err = t.catalog.Create(ctx, t.name, d)
 	}
 	return err // after ErrConflict, the retry finds the table

@@ -119,6 +119,33 @@ func TestChangesInEachFormOfDelete(t *testing.T) {
 	})
 }
 
+func TestNewTablesHaveALimitedHistory(t *testing.T) {
+	s := newSite(t)
+	s.append("chosen", 0, 0, expireAll)
+	s.python("chosen", `assert "seikan.max-snapshots" not in load(T).properties`)
+	s.append("t", 0, 0, "")
+	s.python("t", `assert load(T).properties["seikan.max-snapshots"] == "500"
+load(T).transaction().remove_properties("seikan.max-snapshots").commit_transaction()`) // as in a table of release 0.3.0
+	s.append("t", 0, 0, "schema_save_mode = RECREATE_SCHEMA")
+	s.append("t", 9, 9, "iceberg.table.commit-branch = audit")
+	s.append("t", 1, 1, "")
+	s.python("t", `t = load(T)
+assert "seikan.max-snapshots" not in t.properties and len(t.snapshots()) == 4
+t.manage_snapshots().create_tag(t.current_snapshot().snapshot_id, "early").commit()
+with t.transaction() as x:
+    for _ in range(22):
+        x.append(t.schema().as_arrow().empty_table())`)
+	s.append("t", 2, 2, "")
+	s.python("t", "assert len(load(T).snapshots()) >= 27")
+	s.append("t", 3, 3, "iceberg.table.write-props { seikan.max-snapshots = 2 }")
+	s.python("t", noOrphans+`
+assert len(t.snapshots()) == 6, len(t.snapshots())
+assert sum(key.startswith("seikan.committed.") for key in t.properties) == 6`)
+	s.holds("t", contract.Numbered(0, 3))
+	s.Must(s.read("t", "ref = early", contract.Numbered(0, 1)))
+	s.Must(s.read("t", "ref = audit", contract.Numbered(0, 0)+contract.Numbered(9, 9)))
+}
+
 func TestMaintenanceOfOtherTablesIsOptIn(t *testing.T) {
 	s := newSite(t)
 	s.python("t", `rest.create_namespace(T[:-2])

@@ -25,9 +25,38 @@ const (
 	minExpired, maxExpired = 20, 200
 )
 
+// The table properties that limit the history.
+const (
+	// MaxSnapshotAge is the retention in milliseconds.
+	MaxSnapshotAge = "history.expire.max-snapshot-age-ms"
+	// MaxSnapshots is the number of snapshots beyond which those of the written branch expire at any age. 0 means no limit.
+	MaxSnapshots = "seikan.max-snapshots"
+)
+
+// surplus returns the snapshots of a branch that are beyond a limit, and not in the history of another branch.
+func surplus(m *catalog.Metadata, branch string, limit int) map[int64]bool {
+	line := m.Ancestors(m.Refs[branch].Snapshot)
+	if limit == 0 || len(line) <= limit {
+		return nil
+	}
+	out := map[int64]bool{}
+	for _, s := range line[limit:] {
+		out[s.ID] = true
+	}
+	for name, ref := range m.Refs {
+		if name == branch || ref.Type != "branch" {
+			continue
+		}
+		for _, s := range m.Ancestors(ref.Snapshot) {
+			delete(out, s.ID)
+		}
+	}
+	return out
+}
+
 // planExpiry returns the oldest snapshots that no retention rule of the table or its refs keeps.
-func planExpiry(m *catalog.Metadata, now time.Time) (expired []*catalog.Snapshot, _ error) {
-	age, invalidAge := strconv.ParseInt(m.Properties.Get("history.expire.max-snapshot-age-ms", fmt.Sprint(defaultRetention.Milliseconds())), 10, 64)
+func planExpiry(m *catalog.Metadata, branch string, limit int, now time.Time) (expired []*catalog.Snapshot, _ error) {
+	age, invalidAge := strconv.ParseInt(m.Properties.Get(MaxSnapshotAge, fmt.Sprint(defaultRetention.Milliseconds())), 10, 64)
 	least, invalidCount := strconv.Atoi(m.Properties.Get("history.expire.min-snapshots-to-keep", "1"))
 	if err := cmp.Or(invalidAge, invalidCount); err != nil {
 		return nil, fmt.Errorf("invalid history.expire property: %w", err)
@@ -43,8 +72,10 @@ func planExpiry(m *catalog.Metadata, now time.Time) (expired []*catalog.Snapshot
 			}
 		}
 	}
+	tooMany := surplus(m, branch, limit)
 	for _, s := range m.Snapshots {
-		if !kept[s.ID] && now.UnixMilli()-s.Time > age {
+		tooOld := now.UnixMilli()-s.Time > age
+		if !kept[s.ID] && (tooOld || tooMany[s.ID]) {
 			expired = append(expired, s)
 		}
 	}
@@ -58,8 +89,9 @@ func planExpiry(m *catalog.Metadata, now time.Time) (expired []*catalog.Snapshot
 }
 
 // Expire does one round of snapshot expiry. It deletes the files below the table's directories that only those snapshots have.
-func Expire(ctx context.Context, t *catalog.Table, branch string, now time.Time) error {
-	expired, err := planExpiry(t.Metadata, now)
+// limit is the value of MaxSnapshots.
+func Expire(ctx context.Context, t *catalog.Table, branch string, limit int, now time.Time) error {
+	expired, err := planExpiry(t.Metadata, branch, limit, now)
 	if len(expired) == 0 {
 		return err
 	}

@@ -85,13 +85,46 @@ func TestExpiryFollowsTheRetention(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		expired, _ := planExpiry(m, time.UnixMilli(9*day))
+		expired, _ := planExpiry(m, catalog.MainBranch, 0, time.UnixMilli(9*day))
 		got := ""
 		for _, s := range expired {
 			got += fmt.Sprint(s.ID)
 		}
 		if got != c.want {
 			t.Errorf("%v: expired %q", c, got)
+		}
+	}
+}
+
+func TestTheLimitExpiresOnlyWhatNothingElseKeeps(t *testing.T) {
+	snapshots := []string{`{"snapshot-id":99,"parent-snapshot-id":2,"timestamp-ms":2}`} // staged by another writer
+	for i := 1; i <= 40; i++ {
+		snapshots = append(snapshots, fmt.Sprintf(`{"snapshot-id":%d,"parent-snapshot-id":%d,"timestamp-ms":%d}`, i, i-1, i))
+	}
+	for _, c := range []struct {
+		limit                  int
+		properties, refs, want string
+	}{
+		{0, "", "", ""},
+		{21, "", "", ""}, // too few for a round
+		{10, "", "", "30 from 1 to 30"},
+		{10, `"gc.enabled":"false"`, "", ""},
+		{10, `"history.expire.min-snapshots-to-keep":"15"`, "", "25 from 1 to 25"},
+		{10, "", `"t":{"type":"tag","snapshot-id":30}`, "29 from 1 to 29"},
+		{10, "", `"b":{"type":"branch","snapshot-id":5}`, "25 from 6 to 30"},
+	} {
+		m, err := catalog.Parse(fmt.Appendf(nil, `{"format-version":1,"location":"l","schema":{"type":"struct","fields":[]},"partition-spec":[],
+"current-snapshot-id":40,"properties":{%s},"refs":{%s},"snapshots":[%s]}`, c.properties, c.refs, strings.Join(snapshots, ",")))
+		if err != nil {
+			t.Fatal(err)
+		}
+		expired, err := planExpiry(m, catalog.MainBranch, c.limit, time.UnixMilli(50))
+		got := ""
+		if n := len(expired); n > 0 {
+			got = fmt.Sprintf("%d from %d to %d", n, expired[0].ID, expired[n-1].ID)
+		}
+		if got != c.want || err != nil {
+			t.Errorf("%v: expired %q, error %v", c, got, err)
 		}
 	}
 }
