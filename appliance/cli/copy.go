@@ -127,7 +127,7 @@ func (r *copyRequest) define(t *terminal) (jobgen.Copy, error) {
 	if err := c.ChooseTypes(r.typesMode); err != nil {
 		return c, err
 	}
-	if err := c.To.ChooseTriggers(r.noTriggers, r.follows); err != nil {
+	if err := c.To.ChooseTriggers(r.noTriggers, r.follows && !c.From.HasChangeTopics()); err != nil {
 		return c, err
 	}
 	if err := r.applyExtras(&c); err != nil {
@@ -189,7 +189,7 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 	if !c.From.Stream { // the user may be typing the rows
 		r.run.scan.begin(ctx, "Opening")
 	}
-	if c.From.IsDatabase() && c.To.TakesTables() {
+	if c.IsDatabase() {
 		r.attempt.name = r.databaseName(c.From, c.To)
 		return r.copyDatabase(ctx, t, c)
 	}

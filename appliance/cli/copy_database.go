@@ -23,9 +23,13 @@ import (
 func (r *copyRequest) defineDatabase(ctx context.Context, t *terminal, c jobgen.Copy) (d jobgen.Database, code int, _ error) {
 	from, to := c.From, c.To
 	switch {
+	case from.HasChangeTopics() && (r.cutover || r.verify.on):
+		return d, exitUsage, errors.New("a copy from a topic has no cutover, because a topic has no end; Ctrl-C stops the copy")
+	case from.HasChangeTopics() && len(r.keys) > 0:
+		return d, exitUsage, errors.New("with --follow, the key is that of the messages, or the primaryKey of --set schema; omit --key")
 	case len(r.keys) > 0:
 		return d, exitUsage, errors.New("--key is for one table; the tables of a database keep their own keys")
-	case r.format != "" && to.StoresTables():
+	case r.format != "" && to.StoresTables() && !to.HasChangeTopics():
 		return d, exitUsage, errors.New("--format is for files, and the target is a database")
 	case r.cutover && !r.follows:
 		return d, exitUsage, errors.New("--cutover ends a copy that follows changes: add --follow")
@@ -108,6 +112,7 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, c jobgen.Co
 		if f.plainText, err = textWithoutReplace(d); err != nil {
 			return exitFailed, err
 		}
+		f.fromTopics = from.HasChangeTopics()
 		if code = f.follow(ctx, t, r.run); !f.finished {
 			return code, nil
 		}
@@ -182,7 +187,13 @@ func copyDefinition(file *job.File, ignored ...string) []byte {
 // databaseName returns the name of the job. Copies of other tables may run at the same time. One that follows changes is resumed
 // with other tables instead.
 func (r *copyRequest) databaseName(from, to jobgen.Endpoint) string {
-	words := []string{"copy", secret.Mask(from.Absolute()), "to", secret.Mask(to.Absolute())}
+	where := func(p jobgen.Endpoint) string {
+		if p.Table != "" { // only in a copy from or to topics
+			return secret.Mask(p.Absolute()) + "/" + p.Table
+		}
+		return secret.Mask(p.Absolute())
+	}
+	words := []string{"copy", where(from), "to", where(to)}
 	if r.follows {
 		return strings.Join(append(words, "--follow"), " ")
 	}

@@ -38,7 +38,7 @@ func (r *copyRequest) applyExtras(c *jobgen.Copy) error {
 		return errors.New("--limit expects a number of rows, at least 1")
 	case r.follows || r.cursors != nil:
 		return errors.New("--limit cannot be used with --follow or --incremental, which would take the copy for complete")
-	case c.From.IsDatabase() && c.To.TakesTables():
+	case c.IsDatabase():
 		return errors.New("--limit is for one table; name it in the URL of the source")
 	}
 	c.Env = append(c.Env, conf.Entry(plan.MaxRowsKey, rows))

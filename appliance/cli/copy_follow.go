@@ -28,6 +28,8 @@ type followRun struct {
 	replaces bool    // the user has asked to delete all of them
 	slot     string  // of PostgreSQL, or ""
 	digest   *digest // may be nil
+	// fromTopics indicates that the source has neither a first copy nor a cutover.
+	fromTopics bool
 
 	plainText    []byte // the job file without --replace; nil unless the copy replaces the tables of a SQL database
 	emptiesFirst bool   // see errPlanAgain
@@ -58,7 +60,8 @@ func (f *followRun) follow(ctx context.Context, t *terminal, request runRequest)
 	t.onInterrupt.Store(&interrupt)
 	code := f.start(running, t, request)
 	t.onInterrupt.Store(nil)
-	if asked := (&questioner{ctx: ctx, t: t}); f.suspended && !f.cutover && !request.json && ctx.Err() == nil && asked.possible() {
+	mayCutOver := f.suspended && !f.cutover && !f.fromTopics
+	if asked := (&questioner{ctx: ctx, t: t}); mayCutOver && !request.json && ctx.Err() == nil && asked.possible() {
 		fmt.Fprintln(t.err, "The copy has stopped. A cutover copies the remaining changes, "+f.comparison()+", adds the constraints and ends the copy.\n"+
 			"Stop everything that writes to the source first.")
 		if asked.yes("Cut over now?") {
@@ -92,6 +95,10 @@ func (f *followRun) noteCutover(last state.Job, file *job.File) {
 func (f *followRun) report(t *terminal, code int) {
 	switch {
 	case code == exitOK && f.job == "": // an earlier cutover has ended the copy
+	case f.fromTopics:
+		if f.suspended || code == exitOK {
+			fmt.Fprintln(t.err, "The same command resumes the copy, as long as the topics keep the unread messages.")
+		}
 	case code == exitConfig:
 		fmt.Fprintln(t.err, "note: if the cause is a table, --exclude leaves it out; seikan copy --tables, without --follow, copies it once")
 	case f.finished:
@@ -217,6 +224,11 @@ func (f *followRun) watch(ctx context.Context, t *terminal, jobs *state.Jobs, ru
 		f.result, _ = jobs.Cutover(context.WithoutCancel(ctx), f.job) // only for the last message
 	}
 	if f.cutover || quiet {
+		return readResult
+	}
+	if f.fromTopics {
+		f.digest.flush(false)
+		fmt.Fprintf(t.err, "Following the changes in %s. Press Ctrl-C to stop.\n", counted(len(p.Pipelines[0].Source.Tables), "topic"))
 		return readResult
 	}
 	if f.slot != "" {

@@ -61,7 +61,7 @@ func (c *corrections) parse(t *terminal, source, target string) (out jobgen.Copy
 	findPassword(t, &out.From)
 	out.From.Followed = c.follows
 	out.From.AllText = c.allText
-	if c.allText && out.From.IsDatabase() {
+	if c.allText && (out.From.IsDatabase() || out.From.HasChangeTopics()) {
 		return out, jobgen.ErrOwnTypes
 	}
 	var to *jobgen.Endpoint
@@ -69,6 +69,7 @@ func (c *corrections) parse(t *terminal, source, target string) (out jobgen.Copy
 		if out.To, err = t.parseEndpoint(target); err != nil {
 			return out, err
 		}
+		out.To.Followed = c.follows
 		to = &out.To
 		findPassword(t, to)
 	}

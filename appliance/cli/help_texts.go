@@ -42,6 +42,9 @@ binlog_format = ROW, and the user needs the right to replicate. Rows that the so
 target's tables, including rows that were there before. On a terminal, the first start asks if these tables have rows.
 A MongoDB target keeps such rows unless you add --yes.
 
+With --follow, kafka://BROKER/PREFIX stands for the topics PREFIX.TABLE, which have changes in Debezium's format. A copy from
+topics deletes only the rows that their messages delete, and has no cutover.
+
 With --replace, a folder loses only the files that Seikan has named. If it or a subfolder has other files of the same format,
 the copy lists them and stops; --yes deletes them, too.
 

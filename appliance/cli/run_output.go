@@ -79,7 +79,7 @@ func (r *copyRequest) nameArguments(t *terminal, c jobgen.Copy) {
 		names.Target = "standard output"
 	}
 	t.names.Store(&names)
-	if c.From.Table == "" && c.To.Table != "" { // the rows of a file or a query have a made-up name
+	if c.From.Table == "" && c.To.Table != "" && !c.IsDatabase() { // the rows of a file or a query have a made-up name
 		t.tables = map[string]string{c.From.Name(): c.To.Table}
 	}
 	if o := r.run.people; o != nil {

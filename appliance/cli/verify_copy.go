@@ -70,7 +70,7 @@ func (r verifyRequest) verifyCopy(ctx context.Context, t *terminal, copied *copy
 
 // textToCompare returns the job file of a copy. code is the exit code if there is an error.
 func (r *copyRequest) textToCompare(ctx context.Context, t *terminal, c jobgen.Copy, keys []string) (text []byte, code int, _ error) {
-	if c.From.IsDatabase() && c.To.TakesTables() {
+	if c.IsDatabase() {
 		d, code, err := r.defineDatabase(ctx, t, c)
 		if err != nil {
 			return nil, code, err

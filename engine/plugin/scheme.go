@@ -26,6 +26,9 @@ type Scheme struct {
 	// ReadTables returns the source that reads several tables, and its options. It is nil for Jdbc, and if a copy can
 	// only read one table.
 	ReadTables func(ReadRequest) (source string, options *conf.Node, err error)
+	// ReadChanges returns the options with which the source reads the changes of tables from topics. If it is not nil, Write
+	// supports WriteRequest.Changes.
+	ReadChanges func(ChangesRequest) *conf.Node
 	// Write returns the options of the sink. It is nil for files.
 	Write func(WriteRequest) (*conf.Node, error)
 	// Flat indicates that the columns of a table hold single values.
@@ -55,6 +58,13 @@ type ReadRequest struct {
 	Follow           bool       // their changes are read, too
 }
 
+// ChangesRequest says which topics to read, each as the changes of one table.
+type ChangesRequest struct {
+	Name             string   // of a topic, or what precedes a dot in the names of several; "" for all
+	Single           bool     // only the topic with that name
+	Include, Exclude []string // regular expressions for the rest of the names; no Include means all
+}
+
 // WriteRequest says how to write a table.
 type WriteRequest struct {
 	Table      string
@@ -65,6 +75,7 @@ type WriteRequest struct {
 	Repeatable bool     // fail rather than add rows that the table may already have
 	Mirror     bool     // the job may delete what the source lacks
 	Confirmed  bool     // the user has agreed to that
+	Changes    bool     // publish inserts, updates and deletes, see Scheme.ReadChanges
 	Native     bool     // the job has env.types = native
 	Format     string   // of messages, or ""
 }

@@ -38,6 +38,8 @@ type foundTopic struct {
 	Partitions int32  `json:"partitions"`
 	// Ends are the offsets at which a batch job ends, by partition.
 	Ends map[int32]int64 `json:"ends,omitempty"`
+	// Columns are those that table_per_topic has found. They outlast the messages.
+	Columns *record.Schema `json:"columns,omitempty"`
 }
 
 const stateVersion = 1
@@ -105,12 +107,18 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 		if err != nil {
 			return out, advice.Errorf("table %s: %w", advice.Table(t.schema.Table()), err)
 		}
+		e.keepColumns(t)
 		for _, p := range found {
 			split, err := e.split(t, p)
 			if err != nil {
 				return out, err
 			}
 			out.Splits = append(out.Splits, split)
+		}
+	}
+	for _, selection := range e.s.selections {
+		if err := e.reportUnread(ctx, selection); err != nil {
+			e.task.Log.Warn("look for new topics", "error", err)
 		}
 	}
 	e.began = true

@@ -3,8 +3,12 @@ package kafka
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 
+	"seikan/engine/format/changelog"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
@@ -14,6 +18,7 @@ import (
 
 func init() {
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: "Kafka", Names: []string{"kafka"}, Form: "kafka://BROKER/TOPIC", Parse: parseURL, Write: writeOptions,
+		ReadChanges: readChanges,
 		Read: func(topic string) *conf.Node {
 			return conf.ObjectOf("topic", topic, "start_mode", earliest, "commit_on_checkpoint", false)
 		}})
@@ -32,10 +37,47 @@ func parseURL(url string) (plugin.Location, error) {
 	return plugin.Location{Options: conf.ObjectOf("bootstrap.servers", brokers), Table: topic}, nil
 }
 
+// debezium is the format of a copy that follows changes.
+const debezium = "debezium_json"
+
+// readChanges is plugin.Scheme.ReadChanges.
+func readChanges(r plugin.ChangesRequest) *conf.Node {
+	block := conf.ObjectOf("topic", r.Name)
+	if !r.Single {
+		block = conf.ObjectOf("topic", changeTopics(r), "pattern", true)
+	}
+	block.Put(tablePerTopic, true)
+	if r.Name != "" {
+		block.Put(topicPrefix, r.Name)
+	}
+	block.Put("format", debezium)
+	block.Put("start_mode", earliest)
+	block.Put("commit_on_checkpoint", false)
+	return block
+}
+
+// changeTopics returns the regular expression of the topics to read.
+func changeTopics(r plugin.ChangesRequest) string {
+	tables := "(" + cmp.Or(strings.Join(r.Include, "|"), ".+") + ")"
+	if r.Exclude != nil {
+		tables = "(?!(" + strings.Join(r.Exclude, "|") + ")$)" + tables
+	}
+	switch {
+	case r.Name == "":
+		return tables
+	case r.Include == nil:
+		return regexp.QuoteMeta(r.Name) + `(\.` + tables + ")?"
+	}
+	return regexp.QuoteMeta(r.Name+".") + tables
+}
+
 func writeOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	if r.Replace || r.Evolve {
 		return nil, advice.Errorf("a topic is append-only and has no columns, %s",
 			advice.New("so --replace and --evolve do not apply").For(advice.Console, "so its existing rows cannot be replaced"))
+	}
+	if r.Changes {
+		return writeChanges(r)
 	}
 	block := conf.ObjectOf("topic", r.Table, "format", cmp.Or(r.Format, "json"))
 	if len(r.Keys) > 0 {
@@ -44,6 +86,19 @@ func writeOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	if r.Format == "csv" || r.Format == "text" {
 		block.Put(textvalue.DateTimeFormatOption.Key, textvalue.ExactDateTime)
 		block.Put(textvalue.TimeFormatOption.Key, textvalue.ExactTime)
+	}
+	return block, nil
+}
+
+// writeChanges returns the options of a sink whose messages say what has happened to each row. It finds the keys by itself.
+func writeChanges(r plugin.WriteRequest) (*conf.Node, error) {
+	format := cmp.Or(r.Format, debezium)
+	if !slices.Contains(changeFormats, format) {
+		return nil, fmt.Errorf("the format %s cannot say that a row is deleted; expected %s", format, strings.Join(changeFormats, ", "))
+	}
+	block := conf.ObjectOf("topic", r.Table, "format", format, changelog.MergeUpdate.Key, true)
+	if format == debezium {
+		block.Put(changelog.EmbedSchema.Key, true)
 	}
 	return block, nil
 }
@@ -70,6 +125,10 @@ func look(ctx context.Context, job plugin.Job, block *conf.Node, size int64) (*p
 	if !objects {
 		s.Notes = append(s.Notes, advice.New(
 			"Some messages are not JSON objects, so each message is read as one text. For another format, %s.", advice.Set("format", "")))
+	}
+	if s.Values != nil && changelog.IsDebezium(s.Values.Names()) {
+		s.Notes = append(s.Notes, advice.New("The messages look like changes in Debezium's format, and each is read as one row. "+
+			"To apply the changes instead, %s.", advice.Set("format", debezium)))
 	}
 	return s, err
 }

@@ -3,6 +3,7 @@ package kafka
 import (
 	"slices"
 
+	"seikan/engine/format/changelog"
 	"seikan/engine/jobfile/option"
 )
 
@@ -31,6 +32,7 @@ func sinkSpec() *option.Spec {
 		{Key: "topic_partitions", Group: option.Table, Type: option.Int, Min: 1, Max: 100000, Doc: "Number of partitions with which the job creates a missing topic. If not set, the broker creates it if `auto.create.topics.enable` is on there; otherwise, the job fails before it reads any row."},
 		{Key: "topic_replicas", Group: option.Table, Type: option.Int, Default: int64(-1), Min: -1, Max: 1000, Doc: "Number of replicas of a topic that the job creates. By default, the broker's `default.replication.factor`."},
 		{Key: "format", Group: option.Format, Main: true, Type: option.Enum, Choices: formatNames(), Default: "json", Doc: "Format of the messages."},
+		changelog.EmbedSchema,
 		{Key: "partition_key_fields", Group: option.Writing, Main: true, Type: option.List, Doc: "Columns that are the key of the message, in the same format. Messages with the same key go to the same partition, also those of other programs. Default for change streams: the primary key; an empty list means no key.", Example: "[\"id\"]"},
 		{Key: "partition", Group: option.Writing, Type: option.Int, Min: 0, Max: 1 << 30, Doc: "Partition of all messages."},
 		{Key: "assign_partitions", Group: option.Writing, Type: option.List, Doc: "Texts to look for in the messages: those with the first text go to partition 0, those with the second to partition 1 and so on, and all others to the remaining partitions.", Example: "[\"north\", \"south\"]"},

@@ -6,6 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/tables"
@@ -16,6 +19,7 @@ type source struct {
 	connection     *connection
 	streaming      bool
 	tables         []*table
+	selections     []*table      // of the blocks with table_per_topic, without columns
 	commits        bool          // commit_on_checkpoint
 	skipExpired    bool          // on_expired_messages
 	ignoreNoLeader bool          // ignore_no_leader_partition
@@ -50,20 +54,42 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		return nil, err
 	}
 	defer client.Close()
+	saved, err := savedState(ctx, job)
+	if err != nil {
+		return nil, err
+	}
+	var entries []tables.Entry // of each table
 	for _, entry := range list.Entries {
-		t, err := newTable(ctx, job, c, client, entry.Own)
+		found, err := s.tablesOf(ctx, job, client, entry.Own, saved)
 		if err != nil {
 			return nil, err
 		}
-		if err := list.Claim(entry.Own, t.schema.Table()); err != nil {
-			return nil, err
+		for _, t := range found {
+			if err := list.Claim(entry.Own, t.schema.Table()); err != nil {
+				return nil, err
+			}
+			s.tables = append(s.tables, t)
+			entries = append(entries, entry)
 		}
-		s.tables = append(s.tables, t)
 	}
-	if err := s.matchSaved(ctx, job, list.Entries); err != nil {
+	if err := s.matchSaved(job, saved, entries); err != nil {
 		return nil, err
 	}
 	return s, nil
+}
+
+// tablesOf returns the tables of one block.
+func (s *source) tablesOf(ctx context.Context, job plugin.Job, client *kgo.Client, opts *option.Values, saved enumeratorState) ([]*table, error) {
+	if !opts.Bool(tablePerTopic) {
+		t, err := newTable(ctx, job, s.connection, client, opts)
+		return []*table{t}, err
+	}
+	selection, err := selectTopics(s.connection, opts)
+	if err != nil {
+		return nil, err
+	}
+	s.selections = append(s.selections, selection)
+	return selection.perTopic(ctx, job, kadm.NewClient(client), opts, saved)
 }
 
 func (s *source) find(name string) *table {

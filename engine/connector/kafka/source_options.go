@@ -28,6 +28,10 @@ func tableOptions() []option.Option {
 	own := []option.Option{
 		{Key: "topic", Group: option.Table, Main: true, Type: option.String, Doc: "Topic to read, or several, separated by commas. With `pattern = true`, a regular expression that the whole name must match. Several topics are one table.", Example: "orders"},
 		{Key: "pattern", Group: option.Table, Type: option.Bool, Default: false, Doc: "Whether `topic` is a regular expression."},
+		{Key: tablePerTopic, Group: option.Table, Type: option.Bool, Default: false, Since: "0.4.0",
+			Doc: "Whether each topic is a table of its own. Without `schema`, its columns are those of its first and last messages."},
+		{Key: topicPrefix, Group: option.Table, Since: "0.4.0", OnlyWith: "table_per_topic = true",
+			Doc: "First parts of the topics' names, which are left out of the tables' names.", Example: "shop"},
 		{Key: "consumer.group", Group: option.Reading, Main: true, Type: option.String, Default: defaultGroup, Doc: "Consumer group whose offsets show the job's progress. The job does not join the group, so other consumers cannot take partitions from it."},
 		{Key: "start_mode", Group: option.Reading, Main: true, Type: option.Enum, Choices: []string{earliest, latest, groupOffsets, atTimestamp, specificOffsets}, Default: groupOffsets,
 			Doc: "Where a new job starts to read. `group_offsets` continues where `consumer.group` has stopped, and starts at the first message if the group has not read the partition (`auto.offset.reset` in `kafka.config` changes that). A job that is restored continues where it was."},

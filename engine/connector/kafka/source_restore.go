@@ -12,17 +12,9 @@ import (
 
 // matchSaved matches the tables to those of the checkpoint from which the job continues; blocks are their options. A table that is
 // named after its topics keeps its name when they change, because splits, ledgers and uncommitted work of sinks are saved under it.
-func (s *source) matchSaved(ctx context.Context, job plugin.Job, entries []tables.Entry) error {
-	if job.Saved == nil {
+func (s *source) matchSaved(job plugin.Job, saved enumeratorState, entries []tables.Entry) error {
+	if saved == nil {
 		return nil
-	}
-	state, err := job.Saved(ctx, job.Pipeline)
-	if err != nil {
-		return err
-	}
-	saved, err := knownOf(state)
-	if err != nil || saved == nil {
-		return err
 	}
 	for i, t := range s.tables {
 		if t.unnamed && saved[t.schema.Table()] == nil {
@@ -59,4 +51,16 @@ func (s *source) formerNames(t *table, saved enumeratorState) (names []string) {
 		}
 	}
 	return names
+}
+
+// savedState returns the state of the checkpoint from which the job continues, or nil.
+func savedState(ctx context.Context, job plugin.Job) (enumeratorState, error) {
+	if job.Saved == nil {
+		return nil, nil
+	}
+	state, err := job.Saved(ctx, job.Pipeline)
+	if err != nil {
+		return nil, err
+	}
+	return knownOf(state)
 }

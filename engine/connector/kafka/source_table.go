@@ -36,9 +36,12 @@ type table struct {
 	omissions  []omission
 	skipErrors bool // format_error_handle_way
 	unnamed    bool // the job file gives no name, so the table is named after its topics
+
+	inferred *record.Schema // the columns that checkpoints keep; nil without table_per_topic
 }
 
-func newTable(ctx context.Context, run plugin.Job, c *connection, client *kgo.Client, opts *option.Values) (*table, error) {
+// selectTopics returns a table that has no columns yet.
+func selectTopics(c *connection, opts *option.Values) (*table, error) {
 	t := &table{skipErrors: opts.String("format_error_handle_way") == skipErrors}
 	topic := opts.String("topic")
 	if opts.Bool("pattern") {
@@ -61,11 +64,25 @@ func newTable(ctx context.Context, run plugin.Job, c *connection, client *kgo.Cl
 	if t.start, err = startOf(c, opts); err != nil {
 		return nil, err
 	}
-	var declared *record.Schema
+	return t, nil
+}
+
+// declaredSchema returns the option schema, or nil.
+func declaredSchema(opts *option.Values) (*record.Schema, error) {
 	if tree := opts.Tree("schema"); tree != nil {
-		if declared, err = schemaconf.ParseSchema(tree); err != nil {
-			return nil, err
-		}
+		return schemaconf.ParseSchema(tree)
+	}
+	return nil, nil
+}
+
+func newTable(ctx context.Context, run plugin.Job, c *connection, client *kgo.Client, opts *option.Values) (*table, error) {
+	t, err := selectTopics(c, opts)
+	if err != nil {
+		return nil, err
+	}
+	declared, err := declaredSchema(opts)
+	if err != nil {
+		return nil, err
 	}
 	found, err := t.find(ctx, kadm.NewClient(client), false)
 	if err != nil {
@@ -81,21 +98,27 @@ func newTable(ctx context.Context, run plugin.Job, c *connection, client *kgo.Cl
 			return nil, err
 		}
 	}
+	return t, t.setColumns(ctx, run, opts, declared, first)
+}
+
+// setColumns decides how messages become rows. declared may be nil, and first is one of the topics or "".
+func (t *table) setColumns(ctx context.Context, run plugin.Job, opts *option.Values, declared *record.Schema, first string) (err error) {
+	format := findFormat(opts.String("format"))
 	if t.reading, err = format.Reading(ctx, run, opts, declared, first); err != nil {
-		return nil, err
+		return err
 	}
 	if t.reading, err = changelog.WithTombstones(opts, format, t.reading); err != nil {
-		return nil, err
+		return err
 	}
 	if t.columns, t.schema, err = recordColumnsOf(opts, t.reading.Schema()); err != nil {
-		return nil, err
+		return err
 	}
 	t.omissions = omissionsOf(run, opts, format, t)
 	t.unnamed = t.schema.Table() == ""
 	if t.unnamed {
-		t.schema = t.schema.Named(record.TablePath{Table: topic})
+		t.schema = t.schema.Named(record.TablePath{Table: opts.String("topic")})
 	}
-	return t, nil
+	return nil
 }
 
 // topicPattern compiles a pattern for whole names. Go's syntax comes first, because existing jobs use it; Java's adds lookaround and more.

@@ -88,7 +88,7 @@ func check(t *testing.T, got []string, want ...string) {
 // encode returns the messages that a sink sends for the rows of b.
 func encode(t testing.TB, f plugin.MessageFormat, options string, b *record.Batch) []plugin.Message {
 	t.Helper()
-	w, err := f.Writing(t.Context(), plugin.Job{}, formattest.Options(t, f.WriteOptions(), options), b.Schema, "topic", plugin.ValuePart)
+	w, err := f.Writing(t.Context(), plugin.Job{}, formattest.Options(t, append(f.WriteOptions(), EmbedSchema), options), b.Schema, "topic", plugin.ValuePart)
 	if err != nil {
 		t.Fatal(err)
 	}

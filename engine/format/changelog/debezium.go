@@ -23,7 +23,10 @@ func (Debezium) ReadOptions() []option.Option {
 // Reading implements plugin.MessageFormat.
 func (Debezium) Reading(_ context.Context, job plugin.Job, opts *option.Values, declared *record.Schema, _ string) (plugin.MessageReading, error) {
 	decimals := opts.String(decimalMode.Key)
-	return newTableReading(job, opts, declared, func(tables *tableSelector) parser { return &debeziumParser{decimals: decimals, tables: tables} })
+	inferred := declared != nil && !opts.Given("schema")
+	return newTableReading(job, opts, declared, func(tables *tableSelector) parser {
+		return &debeziumParser{decimals: decimals, tables: tables, inferred: inferred}
+	})
 }
 
 // Infer implements plugin.MessageInferrer.
@@ -54,15 +57,19 @@ func (Debezium) WriteOptions() []option.Option {
 }
 
 // Writing implements plugin.MessageFormat.
-func (Debezium) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, _ string, part plugin.MessagePart) (plugin.MessageWriting, error) {
+func (Debezium) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, topic string, part plugin.MessagePart) (plugin.MessageWriting, error) {
 	source := `,"source":{"db":` + quoted(schema.Path.Database) + `,"schema":` + quoted(schema.Path.Schema) + `,"table":` + quoted(schema.Path.Table) + `}`
 	end := func(op string) string { return source + `,"op":"` + op + `","ts_ms":` }
-	return newWriting(opts, schema, part, envelope{
+	e := envelope{
 		insert:   [2]string{`{"before":null,"after":`, end("c")},
 		remove:   [2]string{`{"before":`, `,"after":null` + end("d")},
 		update:   [3]string{`{"before":`, `,"after":`, end("u")},
 		onlyNew:  [2]string{`{"before":null,"after":`, end("u")},
 		oldFirst: true,
 		time:     textvalue.AppendInt,
-	})
+	}
+	if opts.Given(EmbedSchema.Key) && opts.Bool(EmbedSchema.Key) {
+		return embeddedWriting(opts, schema, topic, part, e), nil
+	}
+	return newWriting(opts, schema, part, e)
 }

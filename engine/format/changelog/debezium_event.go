@@ -1,6 +1,8 @@
 package changelog
 
 import (
+	"slices"
+
 	"seikan/engine/foundation/advice"
 	"seikan/engine/record/textvalue"
 )
@@ -99,4 +101,13 @@ func (e *debeziumEvent) readSource() error {
 		return advice.Errorf("source: %w", err)
 	}
 	return nil
+}
+
+// IsDebezium reports whether some names are those of the members of Debezium's change events, with or without their schema.
+func IsDebezium(members []string) bool {
+	has := func(name string) bool { return slices.Contains(members, name) }
+	if len(members) == 2 {
+		return has("schema") && has("payload")
+	}
+	return has("op") && has("after") && has("source")
 }

@@ -28,7 +28,8 @@ type envelope struct {
 // writing is the plugin.MessageWriting of formats with an envelope.
 type writing struct {
 	envelope envelope
-	values   textvalue.Options
+	printer  func(*record.Batch) delimited.RowPrinter
+	prefix   string // of messages with a schema, see schemaPrefix
 	merge    bool
 	keys     []int // columns of the primary key
 }
@@ -42,16 +43,21 @@ func newWriting(opts *option.Values, schema *record.Schema, part plugin.MessageP
 	if err := delimited.Supported(schema, values); err != nil {
 		return nil, err
 	}
+	printer := func(b *record.Batch) delimited.RowPrinter { return json.Printer(b, values) }
 	if part == plugin.KeyPart {
-		return &delimited.MessageWriting{Bind: func(b *record.Batch) delimited.RowPrinter { return json.Printer(b, values) }}, nil
+		return &delimited.MessageWriting{Bind: printer}, nil
 	}
-	w := &writing{envelope: e, values: values, merge: opts.Bool(MergeUpdate.Key)}
-	if schema.PrimaryKey != nil {
-		for _, c := range schema.PrimaryKey.Columns {
-			w.keys = append(w.keys, schema.Index(c))
-		}
+	return &writing{envelope: e, printer: printer, merge: opts.Bool(MergeUpdate.Key), keys: keyColumns(schema)}, nil
+}
+
+func keyColumns(schema *record.Schema) (columns []int) {
+	if schema.PrimaryKey == nil {
+		return nil
 	}
-	return w, nil
+	for _, c := range schema.PrimaryKey.Columns {
+		columns = append(columns, schema.Index(c))
+	}
+	return columns
 }
 
 // Encoder implements plugin.MessageWriting.
@@ -59,16 +65,20 @@ func (w *writing) Encoder() (plugin.MessageEncoder, error) { return w, nil }
 
 // Encode implements plugin.MessageEncoder.
 func (w *writing) Encode(_ context.Context, b *record.Batch, messages []plugin.Message) (map[int]error, error) {
-	row := json.Printer(b, w.values)
+	row := w.printer(b)
 	at := changeTimes(b)
 	e := &w.envelope
-	text := make([]byte, 0, b.Bytes*2+int64(b.Rows()*100))
+	text := make([]byte, 0, b.Bytes*2+int64(b.Rows()*(100+len(w.prefix))))
 	ends := make([]int, b.Rows())
 	for i := range ends {
 		kind := b.Kind(i)
 		messages[i].Merged = w.merge && kind == record.UpdateBefore && w.merges(b, i)
+		if messages[i].Merged {
+			ends[i] = len(text)
+			continue
+		}
+		text = append(text, w.prefix...)
 		switch {
-		case messages[i].Merged:
 		case w.merge && kind == record.UpdateAfter && i > 0 && messages[i-1].Merged:
 			first, second := i, i-1
 			if e.oldFirst {
@@ -82,6 +92,7 @@ func (w *writing) Encode(_ context.Context, b *record.Batch, messages []plugin.M
 			text = row(append(text, around[0]...), i)
 			text = append(e.time(append(text, around[1]...), at(i)), '}')
 		}
+		text = closed(text, w.prefix)
 		ends[i] = len(text)
 	}
 	from := 0

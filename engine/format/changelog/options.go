@@ -22,6 +22,9 @@ var (
 			{Key: "table_name", Type: option.String, Doc: "Name of the table."},
 			{Key: "pattern", Type: option.String, Doc: "Regular expression for the whole qualified name, such as `shop.orders_[0-9]+`, to read several shards as one table."},
 		}}
+	// EmbedSchema is an option that a sink whose messages have keys may add to those of Debezium.
+	EmbedSchema = option.Option{Key: "debezium_embed_schema", Type: option.Bool, Default: false, Group: option.Format, Since: "0.4.0",
+		Doc: "With `debezium_json`: write the schema into each key and value, and encode dates and times as Debezium does."}
 	// MergeUpdate is an option of the formats that write changes.
 	MergeUpdate = option.Option{Key: "merge_update_event", Type: option.Bool, Default: false, Group: option.Format,
 		Doc: "Write an update as one message with the old and the new row, instead of a delete and an insert."}

@@ -23,6 +23,7 @@ type Records struct {
 	Tombstones             bool   // a record without a value follows each delete
 	Decimals               string // precise, double or string
 
+	exact  bool // nanoseconds are kept
 	tables map[string]*recordTable
 }
 
@@ -229,6 +230,10 @@ func (r *Records) encoding(t record.Type, source string) (connectType, valueAppe
 			Parameters: map[string]string{"scale": strconv.Itoa(t.Scale), "connect.decimal.precision": strconv.Itoa(t.Precision)}}, plain
 	case t.Kind == record.Date:
 		return number("int32", "Date", func(column arrow.Array, row int) int64 { return int64(column.(*array.Date32).Value(row)) })
+	case t.Kind == record.Time && r.exact && t.Nanos():
+		return number("int64", "NanoTime", func(column arrow.Array, row int) int64 { return int64(column.(*array.Time64).Value(row)) })
+	case t.Kind == record.Timestamp && r.exact && t.Nanos():
+		return number("int64", "NanoTimestamp", func(column arrow.Array, row int) int64 { return instant(column, row).UnixNano() })
 	case t.Kind == record.Time:
 		return number("int64", "MicroTime", func(column arrow.Array, row int) int64 {
 			return int64(column.(*array.Time64).Value(row)) * int64(column.DataType().(*arrow.Time64Type).Unit.Multiplier()) / int64(time.Microsecond)

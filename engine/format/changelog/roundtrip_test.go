@@ -89,3 +89,22 @@ func TestAnUpdateWithoutItsOldRowStaysAnUpdate(t *testing.T) {
 		check(t, written(""), `0 +I {"id":1}`, `1 -D {"id":2}`, `2 +I {"id":2}`, `3 +I {"id":3}`)
 	}
 }
+
+func TestAnEmbeddedSchemaKeepsTypesAndValues(t *testing.T) {
+	t.Parallel()
+	schema := formattest.Schema(t, "id bigint", "d double", "price decimal(30,4)", "raw bytes", "day date", "clock time(9)", "at timestamp",
+		"fine timestamp(9)", "zone timestamp_tz", "list array<timestamp>")
+	b := formattest.Batch(t, schema,
+		"1|NaN|-12345678901234567890123456.7891|\x00\xff|0001-01-01|23:59:59.999999999|1969-12-31 23:59:59.5|"+
+			`2024-01-01 10:00:00.123456789|2024-01-01T10:00:00.5Z|["2024-01-01T00:00:00",null]`,
+		"2"+strings.Repeat("|∅", 9))
+	defer b.Release()
+	f := Debezium{}
+	messages := encode(t, f, "debezium_embed_schema = true", b)
+	inferred, err := f.Infer(t.Context(), plugin.Job{}, formattest.Options(t, f.ReadOptions(), ""), "topic", messages)
+	if err != nil || !inferred.SameRow(schema) {
+		t.Fatalf("inferred %v, error %v", inferred, err)
+	}
+	check(t, decode(t, decoderOf(t, f, "", inferred), inferred, messages...),
+		fmt.Sprintf("0 +I %s", formattest.AppendRow(nil, b, 0)), fmt.Sprintf("1 +I %s", formattest.AppendRow(nil, b, 1)))
+}

@@ -10,8 +10,6 @@ func (f Feature) In(release string) bool { return Includes(release, string(f)) }
 const (
 	// Swaps lets a mirror load a table into a staging target, and gives new search mirrors an alias for that.
 	Swaps Feature = "0.4.0"
-	// KeylessReloads reloads tables without a primary key whose rows were appended.
-	KeylessReloads Feature = "0.4.0"
 	// SnapshotLimits limits the number of snapshots in new Iceberg tables.
 	SnapshotLimits Feature = "0.4.0"
 	// SealedState encrypts the state of jobs with masks.

@@ -49,8 +49,10 @@ func (p Endpoint) IsDatabase() bool {
 	return (p.URL != "" || p.Scheme.ReadTables != nil) && p.Table == "" && !p.sets("query")
 }
 
-// StoresTables reports whether the place is a database or a warehouse, without one of its tables.
-func (p Endpoint) StoresTables() bool { return p.IsDatabase() || p.Scheme.ManyTables && p.Table == "" }
+// StoresTables reports whether the place is a database or a warehouse, without one of its tables, or has a topic for each.
+func (p Endpoint) StoresTables() bool {
+	return p.IsDatabase() || p.HasChangeTopics() || (p.Scheme.ManyTables && p.Table == "")
+}
 
 // TakesTables reports whether the place is a database or a folder, which can have several tables.
 func (p Endpoint) TakesTables() bool {
@@ -244,7 +246,7 @@ func expression(pattern string) string { return wildcards.Replace(regexp.QuoteMe
 
 // tablesSource returns the source that reads the tables, and its options. follow is only for a scheme with ReadTables.
 func (d Database) tablesSource(follow bool) (name string, block *conf.Node, err error) {
-	if d.From.Scheme.ReadTables == nil {
+	if d.From.Scheme.ReadTables == nil && !d.From.HasChangeTopics() {
 		return "Jdbc", d.source(), nil
 	}
 	r := plugin.ReadRequest{Connection: d.From.Options, Listed: d.Names != nil, Follow: follow}
@@ -256,6 +258,9 @@ func (d Database) tablesSource(follow bool) (name string, block *conf.Node, err 
 	}
 	for _, pattern := range d.Exclude {
 		r.Exclude = append(r.Exclude, expression(pattern))
+	}
+	if d.From.HasChangeTopics() {
+		return d.From.Scheme.Plugin, d.topicsSource(r.Include, r.Exclude), nil
 	}
 	if r.Include == nil {
 		r.Include = []string{".*"}
@@ -306,9 +311,11 @@ func (d Database) keepsSchemas() bool {
 	return t != nil && !connection.UsesBridge(d.To.URL) && !t.Product.MySQLProtocol()
 }
 
-// targetName applies Within to the name of a table.
+// targetName applies Within, or the prefix of topics, to the name of a table.
 func (d Database) targetName(table string) string {
 	switch {
+	case d.To.HasChangeTopics() && d.To.Table != "":
+		return d.To.Table + "." + table
 	case d.Within == "":
 		return table
 	case len(d.Names) == 1:
@@ -324,6 +331,10 @@ func (d Database) databaseSink(usual string) (*conf.Field, error) {
 		r := plugin.WriteRequest{Table: d.targetName(table), Replace: d.Replace, Evolve: d.Evolve, Repeatable: true}
 		r.Mirror, r.Confirmed = d.mirrors(), d.Confirmed
 		r.Native = isNative(d.Env)
+		if d.To.HasChangeTopics() {
+			r.Changes = true
+			r.Format = d.Format
+		}
 		block, err := d.To.sinkBlock(r)
 		if err != nil {
 			return nil, err
@@ -354,6 +365,9 @@ func (d Database) databaseSink(usual string) (*conf.Field, error) {
 // Check fails if two tables may get one name in the target, or if the name of one cannot be that of a folder within it. It warns of columns
 // that text files cannot hold exactly.
 func (d Database) Check(ctx context.Context) (warnings []*advice.Message, _ error) {
+	if d.From.HasChangeTopics() { // the source checks the names, and may need its checkpoint to know the tables
+		return nil, nil
+	}
 	// With create_constraints, the sink keeps the names apart.
 	namesStayApart := d.From.URL != "" && d.To.URL != "" && (d.createsConstraints() || d.keepsSchemas())
 	// Change data capture would pass over a pattern that matches nothing.

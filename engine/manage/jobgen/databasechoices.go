@@ -24,6 +24,9 @@ func (d *Database) Choose(ctx context.Context, c Choices) (notes []*advice.Messa
 			return nil, err
 		}
 	}
+	if d.From.HasChangeTopics() && d.To.StoresTables() { // the job may read topics whose columns are not known now
+		return nil, usage("a copy from several topics cannot mask columns; copy one topic to one table, or mask in the copy to Kafka")
+	}
 	reader, block, err := d.tablesSource(false)
 	if err != nil {
 		return nil, err
@@ -46,7 +49,7 @@ func (d *Database) Choose(ctx context.Context, c Choices) (notes []*advice.Messa
 	if c.hasCursors() {
 		return d.chooseRepetition()
 	}
-	if d.Follow && slices.ContainsFunc(c.Masks, ColumnMask.fitsLaterTables) {
+	if d.Follow && !d.From.HasChangeTopics() && slices.ContainsFunc(c.Masks, ColumnMask.fitsLaterTables) {
 		d.Tables = nil
 		for _, t := range d.chosen {
 			d.Tables = append(d.Tables, record.TablePath{Schema: t.Path.Schema, Table: t.Path.Table}.String())

@@ -30,7 +30,7 @@ type Endpoint struct {
 	Password   Password                                      // see FindPassword
 	readUpload func(context.Context, string) ([]byte, error) // see Uploaded
 	Connection string                                        // name of the connection that Options are from, or ""
-	Followed   bool                                          // it is the source of a copy that follows changes
+	Followed   bool                                          // it is the source or the target of a copy that follows changes
 	AllText    bool                                          // its values are read as text, as they are written
 	masked     func(column string) bool                      // nil without masks
 	parsed     *jdbcurl.Target                               // URL of a named connection, which a job needs for each of its tables

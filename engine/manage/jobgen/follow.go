@@ -50,6 +50,9 @@ func (d Database) Slot() string {
 
 // followTree is tree for a copy that follows changes. Its tables, and their names in the target, are those of a plain copy.
 func (d Database) followTree() (*conf.Node, error) {
+	if d.From.HasChangeTopics() {
+		return d.topicsTree()
+	}
 	if d.From.Scheme.ReadTables != nil {
 		if !d.To.StoresTables() {
 			return nil, errFollowToFolder
