@@ -158,6 +158,10 @@ func TestACopyFromTopicsNamesNewTablesAndColumns(t *testing.T) {
 	r.source.exec("ALTER TABLE orders ADD note text; INSERT INTO orders VALUES (2, 'new')")
 	r.says(applier, "--restart --evolve")
 	r.stop(applier)
+	r.source.exec("INSERT INTO orders VALUES (3, 'resumed')")
+	applier = r.apply("--exclude", "skip*")
+	applier.waitFor("a row without the column", func() bool { return r.target.value("SELECT max(id)::text FROM orders") == "3" })
+	r.stop(applier)
 	r.equal(r.apply("--exclude", "skip*", "--restart", "--evolve"), "orders")
 	if r.target.value("SELECT (to_regclass('skipped') IS NULL)::text") != "true" {
 		t.Error("an excluded topic is copied")

@@ -125,7 +125,7 @@ func (c *connection) sample(ctx context.Context, all spans, end func(span) span,
 		fetches.EachPartition(func(p kgo.FetchTopicPartition) {
 			for _, r := range p.Records {
 				if !r.Attrs.IsControl() { // the copies do not keep the whole response in memory
-					m := plugin.Message{Key: slices.Clone(r.Key), Value: slices.Clone(r.Value), Time: r.Timestamp}
+					m := plugin.Message{Topic: p.Topic, Key: slices.Clone(r.Key), Value: slices.Clone(r.Value), Time: r.Timestamp}
 					out[p.Topic] = append(out[p.Topic], m)
 				}
 				if r.Offset >= end(all[p.Topic][p.Partition]).to-1 {

@@ -47,11 +47,9 @@ func (t *table) perTopic(ctx context.Context, job plugin.Job, admin *kadm.Client
 		own := &table{topics: []string{topic}, start: t.start, skipErrors: t.skipErrors}
 		columns := declared
 		if infers {
-			columns = saved[path.String()][topic].Columns
-			for _, m := range samples[topic] {
-				if next, err := format.Infer(ctx, job, opts, topic, []plugin.Message{m}); err == nil { // a tombstone has no schema
-					columns = mergeColumns(columns, next)
-				}
+			columns = saved[path.String()][topic].Columns // the target was prepared for these
+			if columns == nil {
+				columns = inferMerged(ctx, job, format, opts, samples[topic])
 			}
 			if columns == nil {
 				unknown = append(unknown, topic)
@@ -100,6 +98,17 @@ func tableOfTopic(topic, prefix string) string {
 		return topic[strings.LastIndexByte(topic, '.')+1:]
 	}
 	return strings.ReplaceAll(strings.TrimPrefix(topic, prefix+"."), ".", "_")
+}
+
+// inferMerged returns the columns of all messages that have a schema, or nil. The messages are in the order of their time.
+func inferMerged(ctx context.Context, job plugin.Job, f plugin.MessageInferrer, opts *option.Values, all []plugin.Message) *record.Schema {
+	var columns *record.Schema
+	for _, m := range all {
+		if next, err := f.Infer(ctx, job, opts, m.Topic, []plugin.Message{m}); err == nil { // a tombstone has no schema
+			columns = mergeColumns(columns, next)
+		}
+	}
+	return columns
 }
 
 // mergeColumns returns the columns of two versions of a table, with the types and the key of the newer one. older may be nil.

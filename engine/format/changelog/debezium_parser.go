@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"seikan/engine/foundation/advice"
-	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -20,8 +19,8 @@ type debeziumParser struct {
 	keys     connectMessages
 	schema   *connectType // of form
 	form     rowForm
-	known    bool         // form is set
-	checked  *connectType // the last schema that reportNewColumns has seen
+	known    bool                              // form is set
+	checked  struct{ value, key *connectType } // the last schemas that reportDrift has seen
 	event    debeziumEvent
 }
 
@@ -49,9 +48,8 @@ func (p *debeziumParser) parse(m *plugin.Message, out *changes) error {
 	if wanted, err := p.tables.wanted(m.Topic, e.name); !wanted {
 		return err
 	}
-	if p.inferred && schema != p.checked {
-		p.checked = schema
-		p.reportNewColumns(m, rowType(schema), out.values)
+	if p.inferred {
+		p.reportDrift(m, schema, out.values)
 	}
 	if !e.envelope() {
 		return p.flat(payload, e, out)
@@ -101,22 +99,6 @@ var (
 	errNoAfter = advice.Errorf("an update without an after image; for MongoDB, set capture.mode = " +
 		"change_streams_update_full in the Debezium connector")
 )
-
-// reportNewColumns reports the fields of a message's rows that the job does not read. row may be nil.
-func (p *debeziumParser) reportNewColumns(m *plugin.Message, row *connectType, v *values) {
-	if row == nil {
-		return
-	}
-	for _, f := range row.Fields {
-		if !v.has(f.Field) {
-			p.tables.differ(report.Difference{Code: report.ColumnOmitted, Column: f.Field, Example: placeOf(m),
-				Cause: "messages have a column that the job did not find when it started", Remedy: readNewColumns})
-		}
-	}
-}
-
-var readNewColumns = advice.Define("%s", advice.New("name the column in schema, and read the topic again").
-	For(advice.Copy, "with --follow, stop the copy and run it once with --restart --evolve"))
 
 func isNull(value []byte) bool { return len(value) == 0 || value[0] == 'n' }
 
