@@ -13,6 +13,7 @@ import (
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/lakes"
 	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 	"seikan/engine/plugin"
 )
@@ -120,6 +121,7 @@ func TestChangesInEachFormOfDelete(t *testing.T) {
 }
 
 func TestNewTablesHaveALimitedHistory(t *testing.T) {
+	seeds.Variation(t)
 	s := newSite(t)
 	s.append("chosen", 0, 0, expireAll)
 	s.python("chosen", `assert "seikan.max-snapshots" not in load(T).properties`)
