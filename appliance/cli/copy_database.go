@@ -47,6 +47,7 @@ func (r *copyRequest) defineDatabase(ctx context.Context, t *terminal, c jobgen.
 		Format:      r.format,
 		Follow:      r.follows,
 		Keyless:     true,
+		Generated:   true,
 		Grows:       true,
 		Confirmed:   r.yes,
 		Evolve:      r.evolve,
@@ -170,6 +171,7 @@ func copyDefinition(file *job.File, ignored ...string) []byte {
 			source.Remove(jobgen.SnapshotKey)
 			source.Remove(jobgen.MixedTypesKey) // the checkpoint has the columns
 			source.Remove(jobgen.JSONFieldsKey)
+			source.Remove(jobgen.GeneratedKey)
 		}
 	}
 	if sinks := root.Get("sink"); sinks != nil {

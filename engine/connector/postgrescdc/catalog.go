@@ -26,7 +26,9 @@ type entry struct {
 	Children   []uint32 // the tables that inherit from it
 	Hidden     bool     // row-level security may hide rows from the user
 
-	adaptable bool // the job follows tables without a key, and names none for this one
+	adaptable       bool // the job follows tables without a key, and names none for this one
+	defersUnlogged  bool // the job copies the table at the cutover while it is unlogged
+	copiesGenerated bool // see reading
 
 	Publication struct {
 		Exists   bool
@@ -56,10 +58,11 @@ type attribute struct {
 	// updates the column if it was added with one.
 	Stamp string
 
-	typ *dataType
+	typ     *dataType
+	formula *formula // of a generated column that the job copies; may be nil
 }
 
-// sent reports whether the job gets the column.
+// sent reports whether the job gets the column from the log.
 func (a *attribute) sent() bool { return !a.Generated && !a.Unlisted }
 
 // index is one on columns; the number 0 stands for an expression.
@@ -150,6 +153,9 @@ func (s *session) entries(ctx context.Context, tables []*record.Schema) (out []*
 			}
 			_, isNamed := s.db.namedKeys.Load(tables[len(out)].Table())
 			e.adaptable = s.db.followsKeyless && !isNamed
+			// Without mirror, the logged partitions of a table are followed.
+			e.defersUnlogged = s.db.followsKeyless && s.db.reading.whole && (e.Kind == "r" || s.db.mirror)
+			e.copiesGenerated = s.db.reading.generated
 			for _, a := range e.Attributes {
 				types[typeID{a.Type, a.Modifier}] = nil
 			}
@@ -170,6 +176,9 @@ func (s *session) entries(ctx context.Context, tables []*record.Schema) (out []*
 			if a.typ == nil {
 				return nil, "", errors.New("a type was dropped while the catalog was read")
 			}
+		}
+		if err := s.addFormulas(ctx, e); err != nil {
+			return nil, "", fmt.Errorf("read the catalog: %w", err)
 		}
 	}
 	return out, snapshot, nil

@@ -14,8 +14,9 @@ type chunk struct {
 	described []described // relations among the events
 
 	// What the log does not have, or not as the decoder takes it, see complete.go.
-	missing []incompleteUpdate
-	foreign []unconverted
+	missing    []incompleteUpdate
+	foreign    []unconverted
+	uncomputed []uncomputedChange
 }
 
 // described says that from an event on, the rows of a table have another layout.
@@ -36,7 +37,8 @@ func (c *chunk) full() bool { return len(c.events) >= chunkEvents || c.size >= c
 func (c *chunk) reset() {
 	clear(c.events)
 	clear(c.values)
-	*c = chunk{events: c.events[:0], bytes: c.bytes[:0], values: c.values[:0], described: c.described[:0], missing: c.missing[:0], foreign: c.foreign[:0]}
+	*c = chunk{events: c.events[:0], bytes: c.bytes[:0], values: c.values[:0], described: c.described[:0],
+		missing: c.missing[:0], foreign: c.foreign[:0], uncomputed: c.uncomputed[:0]}
 	if cap(c.bytes) > 2*chunkBytes { // of a large value
 		c.bytes = nil
 	}

@@ -93,7 +93,20 @@ func (d definition) column(a *attribute) record.Column {
 	if slices.ContainsFunc(d.schema.Columns, func(c record.Column) bool { return c.Verbatim }) {
 		return postgres.Verbatim(c)
 	}
+	if d.reading.widen != nil {
+		return d.reading.widen(d.schema, c)
+	}
 	return c
+}
+
+// conformNumerals reads as numerals the same columns as a snapshot. That depends on their names, and on the job's transforms.
+func (c *change) conformNumerals(columns []attribute) {
+	for i := range columns {
+		if now := c.column(&columns[i]); (now.Numeral == nil) != (c.schema.Columns[i].Numeral == nil) {
+			c.schema.Columns[i] = now
+			c.steps = append(c.steps, record.ColumnChange{Kind: record.ModifyColumn, OldName: now.Name, Column: now})
+		}
+	}
 }
 
 // kept returns what has become of a column of d, and adds the steps to c.
@@ -119,6 +132,8 @@ func (d definition) kept(c *change, from int, a *attribute, e *entry) (record.Co
 	switch {
 	case retyped && (changesBase || d.rewritten(e)):
 		c.note(rewrites, fmt.Sprintf("the values of column %s were converted to %s", a.Name, a.typ.Source))
+	case is.Generated && was.Stamp != is.Stamp:
+		c.note(rewrites, fmt.Sprintf("the generated column %s was altered", a.Name))
 	case was.Stamp != is.Stamp && was.Stamp != "" && d.rewritten(e):
 		c.note(rewrites, fmt.Sprintf("column %s was altered, and the table rewritten", a.Name))
 	case slices.ContainsFunc(was.Members, func(m uint32) bool { return !slices.Contains(is.Members, m) }):
@@ -155,7 +170,7 @@ func (d definition) added(c *change, a *attribute, e *entry) record.Column {
 		}
 	}
 	values = slices.Compact(values)
-	exact := a.Number > d.Last && len(values) <= 1 && !d.rewritten(e)
+	exact := !a.Generated && a.Number > d.Last && len(values) <= 1 && !d.rewritten(e)
 	switch {
 	case exact && len(values) == 1 && values[0].Valid:
 		out.Default, exact = defaultOf(out, values[0].String)
@@ -174,7 +189,7 @@ func defaultOf(c record.Column, text string) (any, bool) {
 	switch kind := c.Type.Kind; {
 	case kind == record.Boolean:
 		return text == "t", true
-	case kind == record.Bytes:
+	case kind == record.Bytes, c.Numeral != nil: // a numeral has other digits than this text
 	case c.Verbatim, kind.Integer(), kind == record.String:
 		return text, true
 	case kind == record.Date, kind == record.Timestamp, kind.Numeric():

@@ -11,7 +11,7 @@ import (
 	"seikan/engine/record/schemadiff"
 )
 
-// incompleteUpdate is an update whose log entry lacks large values that it has not changed.
+// incompleteUpdate is an update whose log entry lacks large values that it has not changed, or any new row with fetched columns.
 type incompleteUpdate struct {
 	event  int // of the chunk
 	layout *layout
@@ -37,8 +37,12 @@ func (db *database) OmitUnchanged(tables []*record.Schema) {
 	}
 }
 
-// omit leaves the missing values out of an update, if the targets keep them. A row with a new key needs all.
+// omit leaves the missing values out of an update, if the targets keep them. A row with a new key or with generated
+// columns needs all.
 func (db *database) omit(e *cdc.Event, m incompleteUpdate) bool {
+	if len(m.layout.computed)+len(m.layout.fetched) > 0 {
+		return false
+	}
 	t := m.layout.definition.schema
 	if key := db.omitted[t.Table()]; len(key) == 0 || m.survivor || e.Before != nil || !slices.Equal(key, schemadiff.Key(t)) || t.HasUniqueKey() {
 		return false
@@ -80,6 +84,9 @@ func (s *stream) complete(c *chunk) error {
 				Err: advice.Errorf("read the values of table %s that the log does not have: %w", advice.Plain(l.table), err)}
 		}
 		rest = rest[n:]
+	}
+	if err := s.compute(c, failed); err != nil {
+		return err
 	}
 	return s.placeGone(c, lookups)
 }

@@ -24,6 +24,7 @@ type database struct {
 	user             string
 	mirror           bool // the job must see every row and every change
 	followsKeyless   bool // see cdc.FollowsKeyless
+	reading          reading
 	rowLimit         plugin.RowLimit
 	slot             string
 	keepsSlotContent bool // the job wants what the slot has, although another job has left it
@@ -31,6 +32,7 @@ type database struct {
 	omitted          map[string][]string // the keys of the tables whose updates may leave out values
 	log              *slog.Logger
 	namedKeys        sync.Map    // the tables whose key the job names
+	formulas         sync.Map    // by attribute.Stamp
 	reported         sync.Map    // by table: when its gap was last reported
 	text             atomic.Bool // the log has values that the server cannot send in binary format
 }

@@ -41,6 +41,7 @@ func (d *decoder) prepare() error {
 		columns[i].Sentinels = d.s.db.conn.Target.Sentinels
 		columns[i].Rounded = pgbinary.Rounding(d.s.db.conn.Target.Rounded, d.schema, i)
 		columns[i].Logged = true
+		columns[i].Numeral = c.Numeral
 	}
 	d.builders = array.NewRecordBuilder(memory.DefaultAllocator, d.schema.Arrow())
 	var err error
@@ -81,6 +82,10 @@ func (d *decoder) Text(column int, v []byte) string {
 	switch kind := d.schema.Columns[column].Type.Kind; {
 	case v == nil:
 		return "null"
+	case d.schema.Columns[column].Numeral != nil:
+		if text, err := pgbinary.AppendNumeral(nil, v, 0); err == nil {
+			return string(text)
+		}
 	case kind == record.String && (d.layout == nil || d.layout.columns[column].oid != uuidOID):
 		return strconv.Quote(string(v))
 	case kind == record.SmallInt && len(v) == 2:

@@ -26,13 +26,14 @@ func (d definition) atCatalog(e *entry, empty map[uint32]bool) *change {
 	var columns []attribute
 	for _, a := range e.Attributes {
 		a.NotNull = a.NotNull || a.typ.Required
-		if a.sent() {
+		if e.copies(&a) {
 			columns = append(columns, a)
 		}
 	}
 	var c *change
 	if d.isTable(e.OID) {
 		c = d.withColumns(columns, e)
+		c.conformNumerals(columns)
 		d.compareParts(c, e, empty)
 		d.comparePublication(c, e)
 	} else {
@@ -127,9 +128,9 @@ func (d definition) atRelation(oid uint32, rel *relation, types map[typeID]*data
 	if e != nil && e.OID != oid {
 		e = nil
 	}
-	sent := d.copied(rel, e)
+	numbered := d.logged()
+	sent := numbered.copied(rel, e)
 	same := d.isTable(oid)
-	numbered := d
 	if !same {
 		numbered = definition{schema: &record.Schema{}}
 	}
@@ -141,6 +142,7 @@ func (d definition) atRelation(oid uint32, rel *relation, types map[typeID]*data
 			return nil, err
 		}
 	}
+	columns = withGenerated(columns, d.generatedAt(oid, e))
 	c := d.withColumns(columns, e)
 	if !same {
 		c = d.replacedBy(columns)
@@ -219,7 +221,7 @@ func (d definition) attribute(s relationColumn, number int, typ *dataType, e *en
 		if was.Type == a.Type && was.Modifier == a.Modifier {
 			a.Stamp = was.Stamp
 			a.Collation = was.Collation
-			a.typ = &dataType{Base: was.Base, Text: was.Text, Texts: was.Texts, Source: old.Source, Checksums: was.Members}
+			a.typ = was.dataType(old)
 		}
 	}
 	if a.typ == nil {

@@ -1,6 +1,7 @@
 package postgrescdc
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -33,6 +34,8 @@ type facts struct {
 
 	// Unidentified indicates that the log lacks the changes of the table, or which rows they concern. See entry.unidentified.
 	Unidentified bool `json:"unidentified,omitempty"`
+	// Obstacle says why the table is Unidentified. Release 0.3.0 stored none, and had only noIdentity.
+	Obstacle obstacle `json:"obstacle,omitempty"`
 	// Assumed indicates that the facts are newer than the columns, because an earlier release stored none.
 	Assumed bool `json:"assumed,omitempty"`
 	// Doubt says why rows that the log has given may be wrong by the time it reaches the catalog, which will not show that.
@@ -59,6 +62,13 @@ type columnFacts struct {
 	Collation string   `json:"c,omitempty"`
 	Stamp     string   `json:"s,omitempty"`
 	Members   []uint32 `json:"e,omitempty"` // checksums
+	Generated bool     `json:"g,omitempty"`
+	Formula   *formula `json:"f,omitempty"`
+}
+
+// dataType returns the type of the column c that has these facts.
+func (f columnFacts) dataType(c record.Column) *dataType {
+	return &dataType{Base: f.Base, Text: f.Text, Texts: f.Texts, Source: c.Source, Checksums: f.Members}
 }
 
 // storage says where a table or a partition has its rows.
@@ -76,11 +86,12 @@ const unlinked = "?"
 type definition struct {
 	schema *record.Schema
 	facts
+	reading reading
 }
 
 // definitionOf reads the facts of a table. If it has none, they are taken from its entry, which may be nil.
-func definitionOf(t *record.Schema, e *entry) definition {
-	d := definition{schema: t}
+func (db *database) definitionOf(t *record.Schema, e *entry) definition {
+	d := definition{schema: t, reading: db.reading}
 	if json.Unmarshal([]byte(t.Options[factsKey]), &d.facts) == nil && len(d.Columns) == len(t.Columns) {
 		return d
 	}
@@ -144,7 +155,8 @@ func (t *dataType) declares(c record.Column) bool {
 }
 
 func (a *attribute) facts() columnFacts {
-	return columnFacts{Number: a.Number, Type: a.Type, Modifier: a.Modifier, Base: a.typ.Base, Text: a.typ.Text, Texts: a.typ.Texts, Collation: a.Collation, Stamp: a.Stamp, Members: a.typ.Checksums}
+	return columnFacts{Number: a.Number, Type: a.Type, Modifier: a.Modifier, Base: a.typ.Base, Text: a.typ.Text, Texts: a.typ.Texts,
+		Collation: a.Collation, Stamp: a.Stamp, Members: a.typ.Checksums, Generated: a.Generated, Formula: a.formula}
 }
 
 // adopt takes the facts of an entry that are not about columns.
@@ -160,6 +172,9 @@ func (f *facts) adopt(e *entry) {
 	}
 	lacksTable := e.Publication.Member == ""
 	f.Unidentified = e.unidentified() || f.Unidentified && lacksTable
+	if why := e.obstacle(); why != "" || !f.Unidentified {
+		f.Obstacle = why
+	}
 	if f.Unidentified && lacksTable {
 		f.Member = unpublished
 	}
@@ -192,7 +207,10 @@ func (d definition) stored() *record.Schema {
 	out.Options[numbersKey] = strings.Join(numbers, " ")
 	delete(out.Options, unidentifiedKey)
 	if d.Unidentified {
-		out.Options[unidentifiedKey] = "true"
+		out.Options[unidentifiedKey] = string(cmp.Or(d.Obstacle, noIdentity))
+	}
+	if d.reading.whole {
+		out.Options[wholeKey] = "true"
 	}
 	return out.Freeze()
 }

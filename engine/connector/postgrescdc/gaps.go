@@ -2,11 +2,11 @@ package postgrescdc
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"seikan/engine/foundation/report"
 	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
 )
 
 // gap is why a job does not see every row or every change of a table.
@@ -19,6 +19,12 @@ type gap struct {
 }
 
 func (g gap) String() string { return g.text + "; " + g.help }
+
+// The message for an unobtainable column, and its remedy.
+const (
+	lacksGenerated = "the log does not have the generated column %s of table %s, nor a key by which to read it"
+	keyOrSkip      = "give the table a primary key without generated columns, or set generated-columns = skip"
+)
 
 // gaps returns those of a table, apart from a publication that lacks it.
 func (db *database) gaps(t *record.Schema, e *entry) (out []gap) {
@@ -42,10 +48,12 @@ func (db *database) gaps(t *record.Schema, e *entry) (out []gap) {
 		}
 	}
 	again := "ALTER PUBLICATION " + name + " DROP TABLE ONLY " + table + "; ALTER PUBLICATION " + name + " ADD TABLE ONLY " + table
-	unlogged := slices.ContainsFunc(e.Parts, func(p part) bool { return !p.Logged })
+	unlogged := e.unlogged()
 	add(e.Partition, "table-names", "name the partitioned table", "table %s is a partition, whose changes are in the log of the whole table", table)
 	addSolved(unlogged && e.Kind != "p", "table-names", "ALTER TABLE "+table+" SET LOGGED", "table %s is unlogged, so its changes are not in the log", table)
 	add(unlogged && e.Kind == "p", "table-names", "ALTER TABLE … SET LOGGED, or detach it", "a partition of table %s is unlogged or foreign, so its changes are not in the log", table)
+	generated := e.unobtainable(schemadiff.Key(t))
+	add(generated != "", generatedColumns, keyOrSkip, lacksGenerated, generated, table)
 	addSolved(p.Filtered, "debezium", again, "publication %s has a row filter for table %s, so the log lacks the changes of the other rows", name, table)
 	addSolved(len(unlisted) > 0, "debezium", again, "the column list of publication %s omits (%s) of table %s", name, strings.Join(unlisted, ", "), table)
 	addSolved(p.Exists && !p.Complete, "debezium", "ALTER PUBLICATION "+name+" SET (publish = 'insert, update, delete, truncate')", "publication %s omits some kinds of changes", name)

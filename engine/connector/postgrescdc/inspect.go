@@ -196,7 +196,7 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 		i.Reject(option, "name "+f.root, "table %s is a partition, whose changes are in the log of the whole table", name)
 	case e.Kind != "r" && e.Kind != "p":
 		i.Reject(option, "", "%s is not a table, so its changes are not in the log", name)
-	case e.Kind == "r" && !e.Parts[0].Logged:
+	case e.Kind == "r" && e.unlogged() && !e.defersUnlogged:
 		setLogged := "ALTER TABLE " + name + " SET LOGGED"
 		i.SolvedBy(setLogged).Reject(option, setLogged, "table %s is unlogged, so its changes are not in the log", name)
 	case !f.readable:
@@ -231,7 +231,7 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 // defers reports whether the job takes a table although it cannot follow it. Before the job starts, the user gets the chance to
 // correct the replica identity of a table with a primary key.
 func (i *inspection) defers(t *record.Schema, e *entry) bool {
-	return e.unidentified() && (i.Quiet || t.PrimaryKey == nil || cdc.HasIndexKey(t))
+	return e.unidentified() && (i.Quiet || e.obstacle() != noIdentity || t.PrimaryKey == nil || cdc.HasIndexKey(t))
 }
 
 // tablesOption returns the option that selects the tables.
@@ -245,6 +245,9 @@ func (i *inspection) tablesOption() string {
 // differences finds how the copy of a table may differ from it. A gap is an error for a mirror.
 func (i *inspection) differences(t *record.Schema, e *entry) {
 	for _, g := range i.db.gaps(t, e) {
+		if g.inLog && i.defers(t, e) { // only its snapshot matters
+			continue
+		}
 		if g.option == "table-names" {
 			g.option = i.tablesOption()
 		}
@@ -255,7 +258,7 @@ func (i *inspection) differences(t *record.Schema, e *entry) {
 		}
 	}
 	for _, a := range e.Attributes {
-		if !a.Generated {
+		if !a.Generated || e.copiesGenerated {
 			continue
 		}
 		const cause = "the log does not have the generated column %s of table %s, so it is not copied"
@@ -263,7 +266,8 @@ func (i *inspection) differences(t *record.Schema, e *entry) {
 			Code:   report.ColumnOmitted,
 			Table:  t.Table(),
 			Column: a.Name,
-			Remedy: "create the target with the same generated column, or make it a plain one with ALTER COLUMN … DROP EXPRESSION",
+			Remedy: "start the job over with generated-columns = copy, create the target with the same generated column, " +
+				"or make it a plain one with ALTER COLUMN … DROP EXPRESSION",
 		}.Because(cause, advice.Column(a.Name), advice.Plain(quoted(t.Path.Schema, t.Path.Table)))})
 	}
 }

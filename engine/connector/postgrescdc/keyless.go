@@ -11,17 +11,29 @@ import (
 )
 
 // With keyless-tables = follow, the replica identity of a table decides how its rows are found: by a key, by all columns, or not
-// at all. In the last case, the publication must not have the table, and package cdc defers it.
+// at all. In the last case, the publication must not have the table, and package cdc defers it. So it does with an unlogged table.
 
-// unidentifiedKey is in the options of a schema whose facts are Unidentified.
+// unidentifiedKey is in the options of a schema whose facts are Unidentified. Its value is an obstacle.
 const unidentifiedKey = "pg_catalog.unidentified"
+
+// obstacle is why a table is deferred. Checkpoints store the values.
+type obstacle string
+
+const (
+	noIdentity  obstacle = "true"
+	notLogged   obstacle = "unlogged"
+	noGenerated obstacle = "generated"
+)
+
+var obstacleTexts = map[obstacle]string{
+	noIdentity:  "it has no usable replica identity; to follow it, give it a primary key or REPLICA IDENTITY FULL",
+	notLogged:   "it is unlogged, or has an unlogged or foreign partition; to follow it, use ALTER TABLE … SET LOGGED",
+	noGenerated: "the log lacks its generated columns; to follow it, give it a primary key without them",
+}
 
 // Unfollowable implements cdc.Deferrer.
 func (db *database) Unfollowable(t *record.Schema) string {
-	if t.Options[unidentifiedKey] == "" {
-		return ""
-	}
-	return "it has no usable replica identity; to follow it, give it a primary key or REPLICA IDENTITY FULL"
+	return obstacleTexts[obstacle(t.Options[unidentifiedKey])]
 }
 
 // keyIndex returns the unique index that stands in for the primary key, or nil. The log must have its columns for old rows.
@@ -42,31 +54,54 @@ func (e *entry) keyIndex() *index {
 	return nil
 }
 
-// unidentified reports whether the job must defer the table, because the log could not say which of its rows have changed.
-// e may be nil.
-func (e *entry) unidentified() bool {
-	if e == nil || !e.adaptable {
-		return false
+// unidentified reports whether the job must defer the table. e may be nil.
+func (e *entry) unidentified() bool { return e != nil && e.obstacle() != "" }
+
+// obstacle returns why the job must defer the table, or "".
+func (e *entry) obstacle() obstacle {
+	if e.defersUnlogged && e.unlogged() {
+		return notLogged
 	}
-	hasKey := slices.ContainsFunc(e.Indexes, func(x index) bool { return x.Primary }) || e.keyIndex() != nil
-	return slices.ContainsFunc(e.Parts, func(p part) bool {
+	if !e.adaptable {
+		return ""
+	}
+	key := e.columnsOf(e.keyIndex())
+	if at := slices.IndexFunc(e.Indexes, func(x index) bool { return x.Primary }); at >= 0 {
+		key = e.columnsOf(&e.Indexes[at])
+	}
+	lacksIdentity := func(p part) bool {
 		hasRows := p.File != 0
-		return !p.Full && (!hasKey || hasRows && !p.Indexed)
-	})
+		return !p.Full && (key == nil || (hasRows && !p.Indexed))
+	}
+	switch {
+	case e.unobtainable(key) != "":
+		return noGenerated
+	case slices.ContainsFunc(e.Parts, lacksIdentity):
+		return noIdentity
+	}
+	return ""
+}
+
+// unlogged reports whether the log lacks the changes of the table or of one of its partitions.
+func (e *entry) unlogged() bool {
+	return slices.ContainsFunc(e.Parts, func(p part) bool { return !p.Logged })
+}
+
+// columnsOf returns the columns of an index without expressions, which may be nil.
+func (e *entry) columnsOf(x *index) (names []string) {
+	for i := 0; x != nil && i < len(x.Columns); i++ {
+		names = append(names, e.attribute(x.Columns[i]).Name)
+	}
+	return names
 }
 
 // keyColumns implements jdbcsource.CaptureOptions.KeyIndex.
-func (db *database) keyColumns(ctx context.Context, t *record.Schema) (names []string, _ error) {
+func (db *database) keyColumns(ctx context.Context, t *record.Schema) ([]string, error) {
 	entries, err := db.entries(ctx, []*record.Schema{t})
 	if err != nil || entries[0] == nil {
 		return nil, err
 	}
-	if x := entries[0].keyIndex(); x != nil {
-		for _, number := range x.Columns {
-			names = append(names, entries[0].attribute(number).Name)
-		}
-	}
-	return names, nil
+	return entries[0].columnsOf(entries[0].keyIndex()), nil
 }
 
 // unpublish removes a table that has lost its replica identity from the job's own publication, because the server rejects

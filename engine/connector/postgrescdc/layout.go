@@ -12,7 +12,7 @@ import (
 type layout struct {
 	table        string // with quotes
 	columns      []column
-	from         []int   // where the row in the log has each column of the table
+	from         []int   // where the row in the log has each column of the table; -1 for a generated one
 	straight     bool    // at the same places
 	foreign      []int   // columns that the server must convert
 	arrays       []int   // columns for arrayText
@@ -21,6 +21,9 @@ type layout struct {
 	unidentified string  // the first of them that old rows do not have
 	formats      []int16 // in which a query returns each column
 	definition   definition
+
+	computed []computedColumn
+	fetched  []int // the other generated columns, which are read from the table
 }
 
 // column is a column of the log.
@@ -35,7 +38,9 @@ func layoutOf(d definition, rel *relation, asText bool) (*layout, error) {
 	for i, c := range t.Columns {
 		f := d.Columns[i]
 		at := slices.IndexFunc(rel.columns, func(s relationColumn) bool { return s.name == c.Name && s.oid == f.Type })
-		if at < 0 {
+		if f.Generated {
+			at = -1
+		} else if at < 0 {
 			return nil, advice.Errorf("the log does not have column %s", advice.Column(c.Name))
 		}
 		l.from = append(l.from, at)
@@ -44,6 +49,8 @@ func layoutOf(d definition, rel *relation, asText bool) (*layout, error) {
 		format := pgbinary.Formats([]pgbinary.Column{{OID: f.Base, Type: c.Type, Verbatim: c.Verbatim}})[0]
 		l.formats = append(l.formats, format)
 		switch {
+		case f.Generated:
+			l.addGenerated(i)
 		case f.Text && len(f.Members) > 0:
 			l.enums = append(l.enums, i)
 		case f.Text, asText == (format == 0):
@@ -57,7 +64,7 @@ func layoutOf(d definition, rel *relation, asText bool) (*layout, error) {
 		for _, name := range t.PrimaryKey.Columns {
 			i := t.Index(name)
 			l.key = append(l.key, i)
-			if !rel.full && !rel.columns[l.from[i]].identity && l.unidentified == "" {
+			if !rel.full && l.from[i] >= 0 && !rel.columns[l.from[i]].identity && l.unidentified == "" {
 				l.unidentified = name
 			}
 		}

@@ -22,6 +22,17 @@ WHERE c.relreplident <> 'f' ORDER BY w.n, p.root DESC, c.oid`
 		names[i] = quoted(t.Path.Schema, t.Path.Table)
 	}
 	out := map[string]plugin.OldRows{}
+	for _, t := range tables {
+		var known []string
+		for i, f := range db.definitionOf(t, nil).Columns {
+			if !f.Generated || f.Formula != nil {
+				known = append(known, t.Columns[i].Name)
+			}
+		}
+		if len(known) < len(t.Columns) {
+			out[t.Table()] = plugin.OldRows{Columns: known, Help: "set generated-columns = skip"}
+		}
+	}
 	return out, db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		rows, err := conn.QueryContext(ctx, ask, textArray(names))
 		if err != nil {

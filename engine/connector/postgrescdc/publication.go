@@ -97,7 +97,7 @@ func (db *database) publish(ctx context.Context, conn *sql.Conn, tables []*recor
 func (db *database) noteMembers(ctx context.Context, tables []*record.Schema) error {
 	entries, err := db.entries(ctx, tables)
 	for i, e := range entries {
-		if d := definitionOf(tables[i], e); e != nil && !d.Assumed && d.Member == "" {
+		if d := db.definitionOf(tables[i], e); e != nil && !d.Assumed && d.Member == "" {
 			d.join(e)
 			tables[i] = d.stored()
 		}

@@ -180,6 +180,8 @@ func (r *receiver) row(kind byte, in *input) error {
 	case r.skipped != nil:
 		err = advice.Errorf("a change in the transaction that commits at %s: %w",
 			advice.Place(r.position.Commit), r.s.db.rowLimit.Exceeded(r.skipped.Bytes))
+	case k.layout.unobtainable() != "" && !r.tables[k.table].Unidentified:
+		err = advice.AboutSetup(fmt.Errorf(lacksGenerated+"; "+keyOrSkip, k.layout.unobtainable(), k.layout.table))
 	case kind != insertMessage && k.layout.unidentified != "":
 		err = advice.AboutSetup(fmt.Errorf("the log does not say which rows were changed, "+
 			"because column %s is not in the replica identity; ALTER TABLE %s REPLICA IDENTITY FULL",
@@ -227,6 +229,7 @@ func (r *receiver) decode(kind byte, k *knownRelation, in *input) error {
 		e.Kind = cdc.Delete
 		r.add(e)
 		r.watchKey(k)
+		r.noteGenerated(k)
 		return nil
 	}
 	if kind == updateMessage {
@@ -254,7 +257,7 @@ func (r *receiver) decode(kind byte, k *knownRelation, in *input) error {
 		}
 	}
 	r.watchKey(k)
-	if lacks {
+	if r.noteGenerated(k) || lacks {
 		r.chunk.missing = append(r.chunk.missing, incompleteUpdate{event: len(r.chunk.events) - 1, layout: k.layout, xid: r.xid})
 	}
 	return nil

@@ -80,7 +80,14 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	o.Begin = db.Begin
 	db.followsKeyless = cdc.FollowsKeyless(job, opts)
 	o.KeyIndex = db.keyColumns
-	o.Unlogged = true
+	if db.reading, err = readingOf(ctx, job, opts); err != nil {
+		return nil, err
+	}
+	if db.reading.whole && job.NativeTypes && !cdc.WritesRecords(opts) {
+		db.reading.widen = c.Widening(job)
+	}
+	o.Widen = db.reading.widen
+	o.Unlogged = !db.reading.generated
 	o.OwnRows = job.Mirror
 	capture, pattern, err := relational.NewCapture(ctx, job, opts, c, o, cdc.Catalog{
 		List: func(ctx context.Context) ([]cdc.CapturedTable, error) { return db.chooseTables(ctx, opts) },
@@ -101,7 +108,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		return nil, err
 	}
 	for i, t := range tables {
-		t.Options = definition{t, factsOf(t, entries[i])}.stored().Options
+		t.Options = definition{t, factsOf(t, entries[i]), db.reading}.stored().Options
 	}
 	inspected := &inspection{db: db, Findings: cdc.FindingsOf(job, opts)}
 	if job.Started { // its report has only what its own plan knows

@@ -20,6 +20,13 @@ const (
 // disabled is the value of publication.autocreate.mode for publications that somebody else manages.
 const disabled = "disabled"
 
+// The option for generated columns, and its values.
+const (
+	generatedColumns = "generated-columns"
+	skipGenerated    = "skip"
+	copyGenerated    = "copy"
+)
+
 func spec() *option.Spec {
 	s := &option.Spec{
 		Name:         "Postgres-CDC",
@@ -44,6 +51,10 @@ func spec() *option.Spec {
 		{Key: "schema-name", Aliases: []string{"schema-names"}, AnyName: true, KeyWins: true, Group: option.Table, Type: option.List, Doc: "Schemas of the tables. `table-names` without a schema are in the first one, by default `public`. `table-pattern` finds tables in all of them, by default in any schema."},
 		{Key: "startup.mode", Group: option.Reading, Main: true, Type: option.Enum, Choices: []string{initial, earliest, latest}, Default: initial, Doc: "`initial` copies the tables first. `earliest` starts with the oldest change that the slot has, `latest` with the next change."},
 		{Key: "slot.name", Group: option.Reading, Main: true, Default: "seatunnel", Doc: "Replication slot, for which the server keeps the changes that the job has not read. It is created if it does not exist. Each job needs its own."},
+		{Key: generatedColumns, Group: option.Reading, Since: "0.4.0", Type: option.Enum,
+			Choices: []string{skipGenerated, copyGenerated}, Default: skipGenerated,
+			Doc: "What to do with generated columns, which the log lacks. `copy` gets their values from the server. " +
+				"A job that began before release 0.4.0 skips them until it starts over."},
 		{Key: "decoding.plugin.name", Group: option.Reading, Default: "pgoutput", Doc: "Output plugin of the server.", NoEffect: "every server has pgoutput, which is always used."},
 		{Key: "server-time-zone", Group: option.Reading, Doc: "Time zone of the server.", NoEffect: "times are read as they are, with their time zone."},
 		{Key: "debezium", Group: option.Reading, Type: option.Object, Doc: "Debezium properties.", Fields: append([]option.Option{

@@ -65,7 +65,7 @@ func (r *receiver) track(tables []*record.Schema) error {
 		return err
 	}
 	for i, t := range tables {
-		r.tables[i].definition = definitionOf(t, r.tables[i].entry)
+		r.tables[i].definition = r.s.db.definitionOf(t, r.tables[i].entry)
 		if !r.tables[i].Gone {
 			r.byOID[r.tables[i].OID] = i
 		}

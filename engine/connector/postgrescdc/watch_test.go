@@ -33,6 +33,7 @@ func (s *server) readLog() *logReader {
 		s.t.Fatal(err)
 	}
 	l := &logReader{t: s.t, db: s.database(), tables: source.Tables()}
+	l.db.reading.whole = true
 	l.db.job, l.db.publication.own = cdctest.Job.ID, true
 	if l.at, err = l.db.Prepare(s.t.Context(), l.tables); err != nil {
 		s.t.Fatal(err)

@@ -12,6 +12,8 @@ const (
 	Swaps Feature = "0.4.0"
 	// SnapshotLimits limits the number of snapshots in new Iceberg tables.
 	SnapshotLimits Feature = "0.4.0"
+	// WholeCaptures lets a PostgreSQL capture take unlogged tables, generated columns, and numbers that exceed a DECIMAL.
+	WholeCaptures Feature = "0.4.0"
 	// SealedState encrypts the state of jobs with masks.
 	SealedState Feature = "0.4.0"
 	// XZFiles allows compress_codec = xz.

@@ -48,6 +48,9 @@ func (d Database) Slot() string {
 	return fmt.Sprintf("seikan_copy_%.6x", sha256.Sum256([]byte(d.Name)))
 }
 
+// GeneratedKey is the option by which Postgres-CDC copies generated columns.
+const GeneratedKey = "generated-columns"
+
 // followTree is tree for a copy that follows changes. Its tables, and their names in the target, are those of a plain copy.
 func (d Database) followTree() (*conf.Node, error) {
 	if d.From.HasChangeTopics() {
@@ -101,6 +104,9 @@ func (d Database) followTree() (*conf.Node, error) {
 	}
 	if d.Keyless {
 		source.Put("keyless-tables", conf.TextAt(conf.Pos{}, "follow"))
+	}
+	if to := d.To.server(); d.Generated && t.Product == jdbcurl.PostgreSQL && (to == nil || to.Product != t.Product) {
+		source.Put(GeneratedKey, conf.TextAt(conf.Pos{}, "copy")) // PostgreSQL generates them itself
 	}
 	d.addKeys(source)
 	d.From.setPassword(source)

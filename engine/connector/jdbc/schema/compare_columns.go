@@ -244,7 +244,8 @@ func (t *tableComparison) hasOtherNativeType(p *columnPair) bool {
 	}
 	chosen := t.layout.Columns[p.input].Collation
 	if chosen == p.want.Collation {
-		return otherType || chosen != p.stored.Collation
+		const unnamed = "binary" // only MariaDB names this collation of an enum or a set
+		return otherType || cmp.Or(chosen, unnamed) != cmp.Or(p.stored.Collation, unnamed)
 	}
 	// The server lacks the collation of the source, so any substitute will do unless it begins to respect case.
 	return otherType || (strings.HasSuffix(chosen, "_ci") && !strings.HasSuffix(p.stored.Collation, "_ci"))

@@ -137,11 +137,15 @@ func (c *Comparison) revise(ctx context.Context, chosen func(finding) bool) ([]f
 		c.applied = map[string]bool{}
 		c.refused = map[string]string{}
 	}
+	var before []finding
+	same := func(a, b finding) bool { return a.text() == b.text() && a.Cause == b.Cause && a.Example == b.Example }
 	for round := 0; ; round++ {
 		findings, err := c.find(ctx)
-		if err != nil || round == maxRounds {
+		hadNoEffect := slices.EqualFunc(findings, before, same)
+		if err != nil || round == maxRounds || hadNoEffect {
 			return findings, err
 		}
+		before = findings
 		tried, changed := map[string]bool{}, false
 		for _, f := range findings {
 			text := f.text()

@@ -40,7 +40,8 @@ type CaptureOptions struct {
 	TargetSystem string
 	// Widens indicates that the log can give a decimal as a record.Numeral, and the types of Dialect.WideType.
 	Widens bool
-	widen  widening // set by NewCapture
+	// Widen, unless nil, gives columns their wide types. NewCapture sets it with Widens.
+	Widen widening
 	// IndexAsKey makes the first unique index without nulls the key of a table that has no primary key.
 	IndexAsKey bool
 	// FollowsKeyless gives a table without a primary key a cdc.IndexKey, if it has a unique index without nulls.
@@ -76,7 +77,7 @@ func NewCapture(ctx context.Context, job plugin.Job, c *Connection, o CaptureOpt
 	}
 	if o.Widens {
 		var err error
-		if o.widen, err = capturedWidening(ctx, job, d); err != nil {
+		if o.Widen, err = capturedWidening(ctx, job, d); err != nil {
 			return nil, err
 		}
 	}
@@ -161,7 +162,7 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 		t.logical = t.schema
 		t.logged = capturedVerbatim(v, t.logged)
 		t.schema = o.visible(t.logged)
-	} else if read := widened(t.logged, o.widen); read != t.logged {
+	} else if read := widened(t.logged, o.Widen); read != t.logged {
 		t.logical = t.schema
 		t.logged = read
 		t.schema = o.visible(read)
@@ -209,7 +210,7 @@ func (c *Capture) Conform(t *record.Schema) *record.Schema {
 	if v := c.dialect.Abilities().ExactTyper; v != nil && c.dialect.Traits().System == c.options.TargetSystem {
 		return capturedVerbatim(v, t)
 	}
-	return widened(t, c.options.widen)
+	return widened(t, c.options.Widen)
 }
 
 // Tables returns the tables with all columns that the log has. Batches lack those that are not Visible.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -102,4 +103,22 @@ func capturedWidening(ctx context.Context, job plugin.Job, d dialect.Dialect) (w
 		return nil, err
 	}
 	return widen, err
+}
+
+// Widening returns the CaptureOptions.Widen that reads columns as a batch job does, keys included. Since later values are not known,
+// a decimal without limits also gets all digits of the targets, half of them after the point.
+func (c *Connection) Widening(job plugin.Job) func(*record.Schema, record.Column) record.Column {
+	d := connection.ServerDialect(c.Target)
+	asked := askedWidening(job, d)
+	return func(table *record.Schema, column record.Column) record.Column {
+		n := d.Numeral(column)
+		if n == nil || n.Precision > 0 || job.TargetDigits == 0 {
+			return asked(table, column)
+		}
+		n.Precision = job.TargetDigits
+		n.Scale = job.TargetDigits / 2
+		column.Numeral = n
+		column.Type = record.Of(record.String)
+		return column
+	}
 }

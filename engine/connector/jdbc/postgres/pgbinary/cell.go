@@ -79,6 +79,9 @@ func newCell(c Column, builder array.Builder) (out cell, err error) {
 		out.layout = other
 		out.append, err = decoder(c.OID, c.Type, builder, out.sentinels)
 	}
+	if c.Numeral != nil {
+		out.append = numeralDecoder(c.Numeral.Places, out.append)
+	}
 	return out, err
 }
 

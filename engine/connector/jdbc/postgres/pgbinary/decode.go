@@ -28,8 +28,10 @@ type Column struct {
 	Sentinels bool
 	// Rounded, unless nil, allows rounding a numeric to the scale of Type. It is called for each such value.
 	Rounded func()
-	// Logged indicates that the values come from the log, which cannot give a numeric as text.
+	// Logged indicates that the values come from the log, where no query can convert them.
 	Logged bool
+	// Numeral is set for a numeric that is decoded as its text. Type is then STRING.
+	Numeral *record.Numeral
 }
 
 // binary reports whether the column is read in binary format.
