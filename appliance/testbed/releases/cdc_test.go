@@ -4,6 +4,7 @@ package releases
 
 import (
 	"fmt"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -98,4 +99,27 @@ func TestATableStaysOutOfSyncUntilItsResync(t *testing.T) {
 		target.waitForItems(current, "2,b")
 		s.waitForJob("1", "follows changes", hasTable("items", following))
 	})
+}
+
+// Release 0.3.0 skipped generated columns, and read a numeric as a DECIMAL.
+func TestAResumedCopyKeepsItsColumnsAndTypes(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, testbed.At(t, sinceCutovers))
+	source, target := s.newDatabase("postgres"), s.newDatabase("mysql")
+	source.exec(`CREATE TABLE items (id int PRIMARY KEY, name numeric, twice int GENERATED ALWAYS AS (id * 2) STORED);
+		INSERT INTO items VALUES (1, 1)`)
+	to := strings.Replace(target.url, "jdbc:mysql://", "mysql://"+target.user+":"+target.password+"@", 1)
+	follow := []string{"copy", source.address(), to, "--follow"}
+	const places = ".000000000000000000"
+	old := s.start(follow...)
+	target.waitForItems(old, "1,1"+places)
+	source.exec("INSERT INTO items VALUES (2, 2)")
+	target.waitForItems(old, "1,1"+places, "2,2"+places)
+	old.stop(syscall.SIGINT)
+
+	target.exec("UPDATE items SET name = 9 WHERE id = 1") // which a new snapshot would overwrite
+	source.exec("UPDATE items SET name = 3 WHERE id = 2")
+	s.program = testbed.Seikan(t)
+	s.run(append(follow, "--cutover")...)
+	sameRows(t, "the target", target.rows("SELECT * FROM items"), []string{"1,9" + places, "2,3" + places})
 }
