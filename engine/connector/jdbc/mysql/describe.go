@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"encoding/hex"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
@@ -81,6 +82,15 @@ func (d family) catalogRows(ctx context.Context, conn *sql.Conn, query string, t
 	return dialect.Failed(d, rows.Err(), query)
 }
 
+// binaryDefault returns the default of a binary column, which MySQL 8 shows in hexadecimal.
+func binaryDefault(shown string) string {
+	digits, isHex := strings.CutPrefix(shown, "0x")
+	if raw, err := hex.DecodeString(digits); isHex && err == nil {
+		return string(raw)
+	}
+	return shown
+}
+
 // describeIn returns those of some tables of one database that exist, by the names that the server has for them.
 func (d family) describeIn(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (map[string]*dialect.TableInfo, error) {
 	const list = `SELECT table_name, column_name, data_type, column_type, COALESCE(character_maximum_length, 0), COALESCE(numeric_precision, 0),
@@ -104,6 +114,10 @@ FROM information_schema.columns WHERE %s ORDER BY ordinal_position`
 			c.Collation = ""
 		}
 		c.Source = typ.full
+		if enumerated(c) && c.Collation == "" && mysqlOrMariaDB(d.Name()) { // only MariaDB names this collation
+			c.Collation = "binary"
+			value.String = binaryDefault(value.String)
+		}
 		c.Type, c.Length = typ.typeOf(d.target)
 		hasDefault := value.Valid && !(mariadb && value.String == "NULL")
 		info.Defaults = info.Defaults || hasDefault || strings.Contains(extra, "auto_increment")

@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"fmt"
 	"strings"
 
 	"seikan/engine/record"
@@ -17,7 +18,9 @@ func (d server) Holds(c record.Column, n int) (condition string, uses int) {
 		return d.Exact("RTRIM("+column+")") + " = " + d.Exact("RTRIM(?)"), 1
 	case kind == "varchar", strings.HasSuffix(kind, "text"), enumerated(c):
 		return d.Exact(column) + " = " + d.Exact("?"), 1
-	case kind == "float" && !strings.Contains(c.Source, ","):
+	case (kind == "float" || kind == "double") && strings.Contains(c.Source, ","): // the server stores -0.1 as -1 + 0.9
+		return fmt.Sprintf("ABS(%s - ?) < 0.5e-%d", column, declared.scale), 1
+	case kind == "float":
 		return column + " = CAST(? AS FLOAT)", 1
 	case kind == "decimal":
 		return column + " = CAST(? AS " + strings.Fields(c.Source)[0] + ")", 1

@@ -244,7 +244,7 @@ func (t *tableComparison) hasOtherNativeType(p *columnPair) bool {
 	}
 	chosen := t.layout.Columns[p.input].Collation
 	if chosen == p.want.Collation {
-		const unnamed = "binary" // only MariaDB names this collation of an enum or a set
+		const unnamed = "binary" // checkpoints of release 0.3.0 lack this collation of an enum or a set
 		return otherType || cmp.Or(chosen, unnamed) != cmp.Or(p.stored.Collation, unnamed)
 	}
 	// The server lacks the collation of the source, so any substitute will do unless it begins to respect case.
