@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -100,6 +101,10 @@ func generateChanging(t *testing.T, r *rand.Rand, from, to server) (before, duri
 			table.name = fmt.Sprint("t", i)
 			table.primary = []int{0}
 		}
+		// Only a batch copy uses a unique index with nulls as the key, for which MySQL needs a shorter type.
+		if table.unique != nil && !table.columns[table.unique[0]].notNull && from.family() != to.family() {
+			table.primary = []int{0}
+		}
 		name := quote(table.name)
 		later := table
 		table.rows, later.rows = table.rows[:len(table.rows)/2], table.rows[len(table.rows)/2:]
@@ -108,7 +113,10 @@ func generateChanging(t *testing.T, r *rand.Rand, from, to server) (before, duri
 		c := oneOf(r, table.columns)
 		if isPostgres {
 			before += fmt.Sprintf("ALTER TABLE %s ADD same %s GENERATED ALWAYS AS (%s) STORED;\n", name, c.name, quote(c.label))
-			before += "ALTER TABLE " + name + " REPLICA IDENTITY " + oneOf(r, []string{"FULL", "DEFAULT"}) + ";\n"
+		}
+		// A batch copy uses a unique index as the key, which the other one does only if the log has its columns.
+		if isPostgres && (r.IntN(2) == 0 || table.unique != nil) {
+			before += "ALTER TABLE " + name + " REPLICA IDENTITY FULL;\n"
 		}
 		if isPostgres && i == unloggedTable {
 			before += "ALTER TABLE " + name + " SET UNLOGGED;\n"
@@ -153,10 +161,13 @@ func dumpTarget(t *testing.T, d server) map[string]*content {
 	return tables
 }
 
-// compareCopies requires the same columns, types and rows. Only a numeric without a precision has more digits in ClickHouse.
+var nullableType = regexp.MustCompile(`^Nullable\((.*)\)$`)
+
+// compareCopies requires the same columns, types and rows. In ClickHouse, a mirror is prepared for later values: its columns are
+// nullable, and a numeric without a precision has more digits.
 func compareCopies(t *testing.T, batch, followed *content) {
 	describe := func(c storedColumn) string {
-		return c.name + " " + strings.Replace(c.definition, "Decimal(76, 38)", "Decimal(38, 18)", 1)
+		return c.name + " " + strings.Replace(nullableType.ReplaceAllString(c.definition, "$1"), "Decimal(76, 38)", "Decimal(38, 18)", 1)
 	}
 	if want, got := mapped(batch.columns, describe), mapped(followed.columns, describe); !slices.Equal(want, got) {
 		t.Errorf("table %s has the columns %q instead of %q, or another order", batch.name, without(got, want), without(want, got))

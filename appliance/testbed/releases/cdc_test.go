@@ -112,6 +112,7 @@ func TestAResumedCopyKeepsItsColumnsAndTypes(t *testing.T) {
 	follow := []string{"copy", source.address(), to, "--follow"}
 	const places = ".000000000000000000"
 	old := s.start(follow...)
+	wait.For(t, "the table is created", func() bool { return len(target.rows("SHOW TABLES LIKE 'items'")) > 0 })
 	target.waitForItems(old, "1,1"+places)
 	source.exec("INSERT INTO items VALUES (2, 2)")
 	target.waitForItems(old, "1,1"+places, "2,2"+places)

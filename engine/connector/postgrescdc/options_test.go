@@ -54,6 +54,15 @@ func TestOptions(t *testing.T) {
 			own := newServer(t, "postgres")
 			cdctest.NewTables(t, "Postgres-CDC", own.block(`table-pattern = ".*[.]found_.*"`), own.exec)
 		},
+		"generated-columns": func(t *testing.T) {
+			own := newServer(t, "postgres", "CREATE TABLE t (id int PRIMARY KEY, twice int GENERATED ALWAYS AS (id * 2) STORED)",
+				"INSERT INTO t VALUES (1)")
+			r := own.follow(one+", generated-columns = copy", nil)
+			defer r.Stop()
+			same(t, "the snapshot", r.Rows(1), "+I|1|2")
+			own.exec("INSERT INTO t VALUES (2); DELETE FROM t")
+			same(t, "a row that the table no longer has", r.Rows(3)[:1], "+I|2|4")
+		},
 		"base-url":           refused([]string{"does not exist"}, one, url, url+"_none"),
 		"username":           refused([]string{"nobody"}, one, "username = "+s.user, "username = nobody"),
 		"password":           refused([]string{"password authentication failed"}, one, s.password, "wrong"),
