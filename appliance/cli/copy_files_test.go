@@ -32,12 +32,12 @@ func TestCopyKeepsOrRemovesNULCharacters(t *testing.T) {
 func TestCopyWritesAMarkerForNull(t *testing.T) {
 	b := newBench(t)
 	in := b.file("in.jsonl", `{"id":1,"n":null,"s":null}`+"\n"+`{"id":2,"n":-9,"s":"-9"}`+"\n"+`{"id":3,"n":3,"s":""}`+"\n")
-	const marker = "--set=null_format=-9"
+	const marker = "--set=null_marker=-9"
 	b.run("copy", in, b.dir+"/out.csv", marker).check(t, 0, nil, nil)
 	b.wantContent("out.csv", "id,n,s\n1,-9,-9\n2,\"-9\",\"-9\"\n3,3,\"\"\n")
 	b.run("verify", in, b.dir+"/out.csv", marker).check(t, 0, nil, nil)
 	b.run("copy", in, "-", marker, "--set", "csv_string_quote_mode=NONE").check(t, 1, nil, []string{"would be read as null"})
-	b.run("copy", in, "-", "--set", "null_format=a,b").check(t, 3, nil, []string{"cannot stand for null"})
+	b.run("copy", in, "-", "--set", "null_marker=a,b").check(t, 3, nil, []string{"cannot stand for null"})
 }
 
 func TestCopyTransfersBinaryFilesUnchanged(t *testing.T) {

@@ -35,7 +35,7 @@ func (Format) ReadOptions() []option.Option {
 
 // WriteOptions implements plugin.Format.
 func (Format) WriteOptions() []option.Option {
-	return append(delimited.WriteOptions(), quoteMode, nullMarker)
+	return append(delimited.WriteOptions(), quoteMode, NullMarker)
 }
 
 // Reading implements plugin.Format.

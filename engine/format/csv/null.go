@@ -10,17 +10,18 @@ import (
 	"seikan/engine/jobfile/option"
 )
 
-// nullMarker has the key of the source's option, which reads the files back.
-var nullMarker = option.Option{Key: delimited.NullFormat.Key, Since: "0.4.0", Type: option.String, Example: "NULL",
+// NullMarker is the sink's text for null. Its key differs from the source's null_format, which sinks have always ignored:
+// an existing job that has that key must keep writing empty fields.
+var NullMarker = option.Option{Key: "null_marker", Since: "0.4.0", Type: option.String, Example: "NULL",
 	Doc: "csv: text that is written for null, without quotes. A value with the same text is quoted. " +
 		"By default, null is an empty field."}
 
-// chooseNull reads nullMarker. Every character set has ASCII.
+// chooseNull reads NullMarker. Every character set has ASCII.
 func (q *quoting) chooseNull(opts *option.Values) error {
-	q.null = opts.String(nullMarker.Key)
+	q.null = opts.String(NullMarker.Key)
 	unwritable := strings.ContainsFunc(q.null, func(r rune) bool { return r < ' ' || r > unicode.MaxASCII || q.is[r] })
 	if unwritable || strings.TrimSpace(q.null) != q.null {
-		return opts.Problem(nullMarker.Key, "ASCII text without quotes, delimiters or outer spaces", "%q cannot stand for null", q.null)
+		return opts.Problem(NullMarker.Key, "ASCII text without quotes, delimiters or outer spaces", "%q cannot stand for null", q.null)
 	}
 	return nil
 }

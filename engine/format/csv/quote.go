@@ -21,7 +21,7 @@ const plainText = "0123456789+-.:/ ETZNaInfinitytruefalse"
 // that start or end with a space, and the empty text, because without quotes it stands for null, like \N.
 type quoting struct {
 	mode    string // of quoteMode
-	null    string // of nullMarker
+	null    string // of NullMarker
 	delim   []byte
 	end     []byte // of a row
 	special []byte

@@ -64,7 +64,7 @@ func (q *quoting) unwritable(b *record.Batch, o textvalue.Options) map[int]error
 			}
 			if q.isMarker(buf) {
 				bad[row] = advice.Errorf("column %q: %.60q would be read as null; %s to another text",
-					advice.Column(c.Name), advice.Value(string(buf)), advice.Set(nullMarker.Key, "").InSink())
+					advice.Column(c.Name), advice.Value(string(buf)), advice.Set(NullMarker.Key, "").InSink())
 				continue
 			}
 			bad[row] = advice.Errorf("column %q: %.60q has a delimiter or line break, which needs quotes; remove %s = %s",

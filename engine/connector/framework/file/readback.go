@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/format/csv"
 	"seikan/engine/format/delimited"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/jobfile/conf"
@@ -85,6 +86,9 @@ func (s *sink) sourceBlock(opts *option.Values, columns []record.Column) *conf.N
 	}
 	set := func(key string, value any) { block.Set(key, opts.Pos(), conf.Entry(key, value).Value) }
 	set("file_format_type", kind)
+	if kind == "csv" && opts.String(csv.NullMarker.Key) != "" {
+		set(delimited.NullFormat.Key, opts.String(csv.NullMarker.Key))
+	}
 	if kind == "xml" {
 		set("xml_row_tag", opts.String("xml_row_tag"))
 	}
