@@ -38,7 +38,7 @@ func checkCommand(t *terminal) *cobra.Command {
 				return coded{exitUsage, fmt.Errorf("--sample %d: expected a number of rows", sample)}
 			}
 			t.ownWords = t.out.screen
-			return checkFile(c.Context(), t, args[0], variables, sample)
+			return checkFile(c.Context(), t, args[0], checkOptions{variables: variables, sample: sample})
 		},
 	}
 	c.Flags().StringArrayVarP(&variables, "variable", "i", nil, "set `key=value` for ${key} in the file (repeatable)")
@@ -46,9 +46,16 @@ func checkCommand(t *terminal) *cobra.Command {
 	return c
 }
 
+// checkOptions say how a file is checked.
+type checkOptions struct {
+	variables []string
+	sample    int  // rows to print
+	lenient   bool // see jobs.Draft
+}
+
 // checkFile checks a file and prints the plan, or all problems. The error it returns has been printed.
-func checkFile(ctx context.Context, t *terminal, path string, variables []string, sample int) error {
-	file, err := t.loadFile(path, variables, false)
+func checkFile(ctx context.Context, t *terminal, path string, o checkOptions) error {
+	file, err := t.loadFile(path, o.variables, false)
 	if err == nil {
 		err = submit.Unsupported(file, nil).Err()
 	}
@@ -57,7 +64,11 @@ func checkFile(ctx context.Context, t *terminal, path string, variables []string
 		return coded{code: exitConfig}
 	}
 	draft := jobs.Draft{File: file, Path: absolutePath(path), NeedsTargets: true, Log: slog.New(newLogHandler(t, slog.LevelWarn))}
-	return local.WithService(ctx, draft.Log, func(service *jobs.Service) error { return checkDraft(ctx, t, service, draft, path, sample) })
+	draft.Lenient = o.lenient
+	if t.err.screen {
+		draft.Log = slog.New(wordedHandler{plainHandler{t: t, level: slog.LevelWarn}, t})
+	}
+	return local.WithService(ctx, draft.Log, func(service *jobs.Service) error { return checkDraft(ctx, t, service, draft, path, o.sample) })
 }
 
 func checkDraft(ctx context.Context, t *terminal, service *jobs.Service, draft jobs.Draft, path string, sample int) error {
@@ -84,6 +95,9 @@ func checkDraft(ctx context.Context, t *terminal, service *jobs.Service, draft j
 		return coded{code: exitConfig}
 	}
 	fmt.Fprintf(t.out, "%s is valid.\n", path)
+	if len(ofTargets) > 0 {
+		fmt.Fprintln(t.err, "A run may still fail; see the warnings above.")
+	}
 	return nil
 }
 

@@ -49,7 +49,7 @@ func TestTheEditorReportsWhatCheckReports(t *testing.T) {
 				t.Fatal(err)
 			}
 			term, _, errs := capture()
-			err := checkFile(t.Context(), term, path, nil, 0)
+			err := checkFile(t.Context(), term, path, checkOptions{})
 			var want []string
 			for _, m := range printed.FindAllStringSubmatch(errs.String(), -1) {
 				want = append(want, m[1]+m[2])

@@ -37,7 +37,7 @@ func compat(ctx context.Context, t *terminal, argv []string) int {
 	}
 	switch {
 	case a.has("check"):
-		if err := checkFile(ctx, t, a.last("config"), a.values["variable"], 0); err != nil {
+		if err := checkFile(ctx, t, a.last("config"), checkOptions{variables: a.values["variable"], lenient: true}); err != nil {
 			return exitFailed
 		}
 		return exitOK

@@ -142,6 +142,9 @@ func (r verifyRequest) compareHere(ctx context.Context, t *terminal, service *jo
 		if c, err = inspection.Compare(ctx, r.Options); err != nil {
 			return nil, err
 		}
+		if skipped := c.Skipped(); len(skipped) > 0 {
+			return nil, coded{exitFailed, r.print(t, c.Results(), skipped...)}
+		}
 		return c.Results(), nil
 	}, func() ([]verify.Compared, error) {
 		err := c.Repair(ctx)

@@ -65,6 +65,7 @@ func (r verifyRequest) verifyCopy(ctx context.Context, t *terminal, copied *copy
 		t.show(err, submit.Excerpts(file))
 		return exitWith(exitConfig)
 	}
+	r.SkipUnreadable = true
 	return exitWith(r.runHere(ctx, t, jobs.Subject{File: file, Log: slog.New(newLogHandler(t, slog.LevelError))}))
 }
 

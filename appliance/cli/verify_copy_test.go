@@ -62,3 +62,14 @@ func contentsOfTree(t *testing.T, dir string) map[string]string {
 	}
 	return contents
 }
+
+func TestVerifyComparesTheOtherTablesIfOneIsMissing(t *testing.T) {
+	b := newBench(t)
+	rows := b.file("rows.csv", "id,n\n1,2\n")
+	shop, other := "sqlite:"+b.dir+"/shop.db", "sqlite:"+b.dir+"/other.db"
+	for _, target := range []string{shop + "/a", shop + "/b", other + "/b", b.dir + "/out.csv"} {
+		b.run("copy", rows, target).check(t, 0, nil, nil)
+	}
+	b.run("verify", shop, other).check(t, 1, []string{"table b: 1 row"}, []string{"table a not found"})
+	b.run("verify", rows, b.dir+"/out.csv").check(t, 0, []string{"file " + b.dir + "/out.csv: 1 row"}, nil)
+}

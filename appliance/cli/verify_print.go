@@ -10,7 +10,11 @@ import (
 	"seikan/engine/manage/verify"
 )
 
-func (r verifyRequest) print(t *terminal, results []verify.Compared) (err error) {
+// print shows the errors of the targets that were skipped, and the results of the others.
+func (r verifyRequest) print(t *terminal, results []verify.Compared, skipped ...error) (err error) {
+	for _, problem := range skipped {
+		t.show(problem, nil)
+	}
 	if *r.output == "json" {
 		return printViews(t, results, viewCompared)
 	}
@@ -20,7 +24,36 @@ func (r verifyRequest) print(t *terminal, results []verify.Compared) (err error)
 		}
 		err = errors.Join(err, printCompared(t.out, c))
 	}
+	if t.out.screen && len(results)+len(skipped) > 1 {
+		fmt.Fprintf(t.out, "\n%s\n", sumOfCompared(results, len(skipped)))
+	}
 	return err
+}
+
+// sumOfCompared returns one line about all targets.
+func sumOfCompared(results []verify.Compared, skipped int) string {
+	var differing, unknown, equal int
+	for _, c := range results {
+		switch {
+		case c.Differing > 0:
+			differing++
+		case c.Equal():
+			equal++
+		default:
+			unknown++
+		}
+	}
+	var parts []string
+	add := func(count int, state string) {
+		if count > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", count, state))
+		}
+	}
+	add(differing, "with differences")
+	add(skipped, "not compared")
+	add(unknown, "not known to be equal")
+	add(equal, "without differences")
+	return fmt.Sprintf("%s: %s.", counted(len(results)+skipped, "table"), strings.Join(parts, ", "))
 }
 
 // printCompared prints how the target of a job differs.

@@ -145,6 +145,8 @@ type TargetInfo struct {
 	// New indicates that the sink creates the table.
 	New     bool
 	HasRows bool
+	// Keys has the columns of the primary key and of each unique key.
+	Keys [][]string
 	// Transactional indicates that the sink can load the table with the option single_transaction.
 	Transactional bool
 	// NumberDigits is the greatest precision of a decimal that a new column stores as a number, or 0 if there is no

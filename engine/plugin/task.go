@@ -45,6 +45,8 @@ type Task struct {
 	// DryRun indicates that a DryPreparer must leave out every write, and must not wait for a server. It returns the permanent
 	// error at which the save modes or the first write would certainly fail. Notes is nil.
 	DryRun bool
+	// Doubts gets, in a dry run, the problems that a run survives if it has no rows, or if a trigger steps in. See Doubt.
+	Doubts func(error)
 	// Redefined indicates, for the save modes, that an interrupted attempt may have created the tables with other
 	// columns or keys. Schema changes precede the rows then.
 	Redefined bool
@@ -97,6 +99,13 @@ type DeliveryHistory interface {
 	Claim(ctx context.Context, items map[string]string) (map[string]string, error)
 	// Claimed returns the items that this run has reserved.
 	Claimed(ctx context.Context) (map[string]string, error)
+}
+
+// Doubt passes a problem to Doubts, unless that is nil.
+func (t Task) Doubt(problem error) {
+	if t.Doubts != nil {
+		t.Doubts(problem)
+	}
 }
 
 // Outage returns the policy by which the task waits for a server. A dry run makes one attempt.

@@ -136,7 +136,8 @@ type API struct {
 	systems   savedSystems
 	loads     loads
 	following logTailCache
-	trying    chan struct{}            // has an element for each job file that connects to its systems
+	trying    chan struct{} // has an element for each job file that connects to its systems
+	removals  removals
 	failing   cached[map[string]int]   // checkpoints that have failed in a row, by job
 	missing   cached[map[string]int64] // Job.MissingRows, by job
 	// consoles has the last ConsoleURLs of each node by its ID, because a busy node may miss a request for them.

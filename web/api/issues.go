@@ -27,6 +27,8 @@ type issueFacts struct {
 	spare int // voters that may fail; -1: this cluster has no standby by design
 	// failing is how many checkpoints have failed in a row, by job.
 	failing map[string]int
+	// removed is when saved jobs were last removed, by name.
+	removed map[string]time.Time
 	// schemas are the issues of schema changes that wait for approval.
 	schemas []Issue
 	// audit are the targets of audit events that fail.
@@ -95,6 +97,9 @@ func runIssues(f issueFacts, byRun map[string]condition.Set) (out []Issue) {
 		issue := Issue{AtMS: j.SubmittedMS, JobID: j.JobID, JobName: j.JobName}
 		newest := !seen[j.JobName]
 		seen[j.JobName] = true
+		if at, removed := f.removed[j.JobName]; removed && j.FinishedMS != nil && j.SubmittedMS <= at.UnixMilli() {
+			continue
+		}
 		switch found := byRun[j.JobID]; {
 		case found.Has(condition.Failed) && found[condition.Failed].Size < failedRecent.Milliseconds():
 			if first, known := byCause[j.Error]; known && j.Error != "" {

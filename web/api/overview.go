@@ -37,6 +37,10 @@ func (a *API) overview(c *Call) error {
 	if err != nil {
 		return err
 	}
+	removed, err := a.removals.read(db.Stale(c.ctx()), a.b.Jobs())
+	if err != nil {
+		return err
+	}
 	schemas, err := a.schemaIssues(c.ctx())
 	if err != nil {
 		return err
@@ -56,7 +60,7 @@ func (a *API) overview(c *Call) error {
 	if err := a.addCauses(c.ctx(), jobs); err != nil {
 		return err
 	}
-	issues := issuesOf(issueFacts{key: facts.Key, audit: audit, cleanups: cleanups, schemas: schemas, rejected: kept,
+	issues := issuesOf(issueFacts{key: facts.Key, audit: audit, cleanups: cleanups, schemas: schemas, rejected: kept, removed: removed,
 		now: out.AtMS, jobs: jobs, nodes: nodes, spare: spare(facts), failing: failing, state: stateUse(nodes)})
 	nameTargets(issues, jobs)
 	out.IssueCount = len(issues)

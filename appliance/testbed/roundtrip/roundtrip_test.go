@@ -100,8 +100,9 @@ func drift(t *testing.T, target func(p *trip) string) {
 		second := generate(r, of, 20, 20, 15)
 		second[0][columns] = "new"
 		p.copy(first.write(p, p.path(source)), to)
-		if _, err := p.try(second.write(p, p.path(source)), to); err == nil || !strings.Contains(p.said, "--evolve") {
-			p.Fatalf("the second copy does not ask for --evolve: %v", err)
+		_, err := p.try(second.write(p, p.path(source)), to)
+		if hasRemedy := strings.Contains(p.said, "--evolve") || strings.Contains(p.said, "Correct the value"); err == nil || !hasRemedy {
+			p.Fatalf("the second copy does not fail with a remedy: %v", err)
 		}
 		first.compare(p, p.copy(to, "-", "--format", "json"), p.noted)
 		p.copy(p.path(source), to, "--evolve")

@@ -38,8 +38,12 @@ func TestAnExistingTableDecidesTheTypesUnlessItEvolves(t *testing.T) {
 			}
 			copyRows(0, "zip,price,day,code\n80331,1.25,31.12.2024,1.50\n")
 			d.expect("SELECT zip, price, day, code FROM t", "80331 1.25 2024-12-31 1.50")
-			for _, row := range []string{"01067,1,2024-01-01", "1,0.004,2024-01-01", "1,1,2024-01-01 10:30:00"} {
-				contains(t, copyRows(1, "zip,price,day\n"+strings.Repeat("1,1,2024-01-01\n", 20_000)+row), "line 20002", "--evolve")
+			for row, remedy := range map[string]string{
+				"01067,1,2024-01-01":      "--evolve",
+				"1,0.004,2024-01-01":      "--evolve",
+				"1,1,2024-01-01 10:30:00": "Correct the value", // --evolve would turn the dates into text
+			} {
+				contains(t, copyRows(1, "zip,price,day\n"+strings.Repeat("1,1,2024-01-01\n", 20_000)+row), "line 20002", remedy)
 			}
 			contains(t, copyRows(1, "zip;price\n1;1.200\n"), "--set 'thousands_separator=.'")
 			contains(t, copyRows(1, "zip,plan\n1,pro\n"), "no column plan", "--evolve")

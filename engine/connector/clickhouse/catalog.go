@@ -171,6 +171,7 @@ func (c *client) describe(ctx context.Context, path record.TablePath, condition 
 	}
 	t.Merged = s.mergedBy(t.Key)
 	t.Placing = s.placedBy(t.Merged)
+	t.View = s.engine == "View"
 	t.Final = strings.HasSuffix(s.engine, "MergeTree") && !s.plain()
 	t.Uncountable = s.uncountable()
 	if found[0][6] == "9999" {

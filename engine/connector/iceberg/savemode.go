@@ -20,6 +20,7 @@ import (
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/readiness"
 	"seikan/engine/plugin/savemode"
 )
 
@@ -49,6 +50,9 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 		}
 	}
 	plan, err := preparer.ApplyModes(ctx, task)
+	if task.DryRun && readiness.CauseOf(err) != readiness.NotEmpty {
+		err = readiness.Unusable(err)
+	}
 	if err != nil {
 		return err
 	}
@@ -57,7 +61,7 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 	}
 	if task.DryRun {
 		if err := s.tryBinding(ctx, task); err != nil {
-			return s.fail(err)
+			return readiness.Unusable(s.fail(err))
 		}
 	}
 	if plan.Data == savemode.RequireKey && !s.Overwrites() {

@@ -19,6 +19,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/infer"
 	"seikan/engine/record/textvalue"
 )
 
@@ -119,11 +120,24 @@ func (c Copy) check(ctx context.Context, t table, r Runner) error {
 	keyed := len(c.Keys) > 0 || c.To.sets("primary_keys") || source.PrimaryKey != nil || source.HasUniqueKey()
 	appends := !keyed && !c.Replace && !c.To.sets("data_save_mode")
 	if t.stored.HasRows && appends && !t.Source.Traits().OnlyNew && t.chosen.Cursor == "" {
-		r.Warn(advice.New("table %s already has rows, and this copy adds its rows even if they are the same; "+
-			"use --replace to replace them, or give the table a unique key and use --key COLUMN to update them",
-			cmp.Or(c.To.Table, t.name)))
+		r.Warn(appendWarning(cmp.Or(c.To.Table, t.name), t.stored.Keys, source.Names()))
 	}
 	return t.checkLimits(ctx)
+}
+
+// appendWarning says what happens if rows with some columns are added to a table that has them already.
+func appendWarning(table string, keys [][]string, columns []string) *advice.Message {
+	isGenerated := func(name string) bool {
+		return !slices.ContainsFunc(columns, func(column string) bool { return strings.EqualFold(column, name) })
+	}
+	for _, key := range keys {
+		if !slices.ContainsFunc(key, isGenerated) {
+			return advice.New("table %s already has rows, and refuses new ones with the same key; "+
+				"use --key %s to update them, or --replace to replace all rows", table, strings.Join(key, ","))
+		}
+	}
+	return advice.New("table %s already has rows, and this copy adds its rows even if they are the same; "+
+		"use --replace to replace them, or give the table a unique key and use --key COLUMN to update them", table)
 }
 
 // checkTask returns a task that reads a source outside a job. reject returns the error for a rejected row.
@@ -146,8 +160,14 @@ func (c Copy) rejection(t table, cause error) error {
 	if !typesOfTarget {
 		return advice.Errorf("%w\n  nothing was written; %s", cause, SkipAdvice)
 	}
-	return advice.Errorf("%s\n  nothing was written. The types are those of the table: use --evolve to widen them, or --type COLUMN=TYPE to convert anyway; %s",
-		advice.Of(cause).Excerpt(advice.WithoutColumnType(cause)), SkipAdvice)
+	remedy := advice.New("Correct the value, or the type of its column")
+	switch t.declared.Misfit { // of all columns, because --evolve changes them all
+	case infer.TooNarrow:
+		remedy = advice.New("The types are those of the table: use --evolve to widen them")
+	case infer.OnlyAsText:
+		remedy = advice.New("Only text keeps such numbers: correct the value, or use --evolve to change the table's column to text")
+	}
+	return advice.Errorf("%s\n  nothing was written. %s; %s", advice.Of(cause).Excerpt(advice.WithoutColumnType(cause)), remedy, SkipAdvice)
 }
 
 // SkipAdvice says how a copy gets past rows that cannot be read.

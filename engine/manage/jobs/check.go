@@ -25,7 +25,11 @@ func (s *Service) Check(ctx context.Context, d Draft) (*plan.Plan, conf.Diagnost
 	if err != nil {
 		return nil, nil, err
 	}
-	return p, task.DryRun(ctx, p, past, cmp.Or(d.Log, slog.New(slog.DiscardHandler))), nil
+	dryRun := task.DryRun
+	if d.Lenient {
+		dryRun = task.LenientDryRun
+	}
+	return p, dryRun(ctx, p, past, cmp.Or(d.Log, slog.New(slog.DiscardHandler))), nil
 }
 
 // pastOf returns the version that is stored with the cursors of a draft's job. A run adapts the targets of that version.

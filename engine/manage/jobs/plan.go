@@ -41,7 +41,9 @@ type Draft struct {
 	Name, Path string
 	// NeedsTargets is plugin.Job.NeedsTargets.
 	NeedsTargets bool
-	Log          *slog.Logger // may be nil
+	// Lenient makes Check use task.LenientDryRun.
+	Lenient bool
+	Log     *slog.Logger // may be nil
 
 	checked bool // see plugin.Job.Checked
 }

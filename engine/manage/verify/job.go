@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -30,6 +31,8 @@ type Options struct {
 	// CheckRepair returns why no target may be repaired, or nil. It is asked after the comparison and again before a repair, because
 	// the job may change meanwhile. It may be nil.
 	CheckRepair func(context.Context) error
+	// SkipUnreadable compares the other targets if some cannot be opened. The caller must then report Comparison.Skipped.
+	SkipUnreadable bool
 	// RowsPerSecond limits how fast each side is read; 0 means no limit.
 	RowsPerSecond int
 	// Build plans the job again if the columns of a source follow its rows.
@@ -85,6 +88,7 @@ type Comparison struct {
 	common   plugin.Job
 	sources  []plugin.Source // of the pipelines
 	targets  []*target
+	skipped  []error
 	streams  []map[stream]*target // of the pipelines
 
 	checkRepair func(context.Context) error // see Options
@@ -128,6 +132,9 @@ func (c *Comparison) Results() []Compared {
 	return out
 }
 
+// Skipped returns the error of each target that Options.SkipUnreadable has left out.
+func (c *Comparison) Skipped() []error { return c.skipped }
+
 // openPlanned finds the targets of the job and how to read them.
 func (c *Comparison) openPlanned(ctx context.Context, o Options) error {
 	c.streams = make([]map[stream]*target, len(c.plan.Pipelines))
@@ -148,6 +155,10 @@ func (c *Comparison) openPlanned(ctx context.Context, o Options) error {
 					continue
 				}
 				t, err := c.findOrOpen(ctx, source, sink, st, readable, o)
+				if o.SkipUnreadable && retry.IsPermanent(err) {
+					c.skipped = append(c.skipped, err)
+					continue
+				}
 				if err != nil {
 					return err
 				}
@@ -168,6 +179,9 @@ func (c *Comparison) openPlanned(ctx context.Context, o Options) error {
 				t.parts = newPartReader(pipeline, source, sink, st, t)
 			}
 		}
+	}
+	if len(c.targets) == 0 && len(c.skipped) > 0 {
+		return c.skipped[0]
 	}
 	if len(c.targets) == 0 {
 		return fmt.Errorf("nothing can be compared: the output of %s cannot be read back", unreadable[0])

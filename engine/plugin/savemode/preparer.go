@@ -8,6 +8,7 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/readiness"
 )
 
 // Subject is a table, index or collection that can be examined.
@@ -91,7 +92,7 @@ func (p Preparer) ApplyModes(ctx context.Context, task plugin.Task) (Plan, error
 func (p Preparer) applySchemaStep(ctx context.Context, step SchemaStep) error {
 	switch step {
 	case FailMissing:
-		return retry.Permanent(errors.New("the target does not exist, and schema_save_mode is " + p.SchemaMode))
+		return retry.Permanent(readiness.NotFound.Mark(errors.New("the target does not exist, and schema_save_mode is " + p.SchemaMode)))
 	case CreateTarget:
 		return p.target.Create(ctx)
 	case RecreateTarget:
@@ -106,7 +107,7 @@ func (p Preparer) applySchemaStep(ctx context.Context, step SchemaStep) error {
 func (p Preparer) applyDataStep(ctx context.Context, step DataStep) error {
 	switch step {
 	case RequireEmpty: // Describe has found rows
-		return retry.Permanent(errors.New("the target has data, and data_save_mode is " + p.DataMode))
+		return retry.Permanent(readiness.NotEmpty.Mark(errors.New("the target has data, and data_save_mode is " + p.DataMode)))
 	case DeleteRows:
 		return p.target.Truncate(ctx)
 	}

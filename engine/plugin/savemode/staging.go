@@ -13,6 +13,7 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/readiness"
 	"seikan/engine/record"
 )
 
@@ -155,8 +156,9 @@ func (w Switcher) checkDrop(ctx context.Context) error {
 }
 
 func cannotRecreate(undroppable error, obstacle plugin.Obstacle) error {
-	return retry.Permanent(advice.Errorf("schema_save_mode = %s can neither drop the target, because %w, nor switch it, because %s; "+
+	err := retry.Permanent(advice.Errorf("schema_save_mode = %s can neither drop the target, because %w, nor switch it, because %s; "+
 		"%s", Recreate, undroppable, advice.Text(obstacle.Reason), advice.Text(RecreateObstacle.Remedy)))
+	return readiness.Unusable(err)
 }
 
 func (w Switcher) obstacle(ctx context.Context) (plugin.Obstacle, error) {

@@ -52,10 +52,11 @@ type Column struct {
 	numbers [len(notations)]numberStyle
 	times   timeStyle
 
-	first string // for notes
-	odd   string // the value that made the column text
-	typed int64  // values that could have had a type, as far as they were classified
-	coded bool   // the odd value is a number with a leading zero or the like
+	first  string // for notes
+	odd    string // the value that made the column text
+	typed  int64  // values that could have had a type, as far as they were classified
+	coded  bool   // the odd value is a number with a leading zero or the like
+	parses bool   // the odd value is a number in any spelling
 }
 
 // givenFormats convert values by the options that the user has set. Each function may be nil.
@@ -109,6 +110,7 @@ func (c *Column) Add(text []byte, form textvalue.Form) {
 		_, parses := textvalue.ParseDouble(text)
 		_, plain := textvalue.ScanNumeral(text)
 		c.odd = excerpt(text)
+		c.parses = parses
 		c.coded = parses && !plain && form == textvalue.Untyped && text[len(text)-1] <= '9'
 	}
 	c.excluded |= ^found

@@ -71,6 +71,8 @@ type Declaration struct {
 	Undecided bool
 	// Unproven indicates that some values may not fit a type that the target has decided.
 	Unproven bool
+	// Misfit is the worst among the columns whose types the target has decided.
+	Misfit Misfit
 	// UnprovenInFiles is Unproven for the types of Target.InFiles.
 	UnprovenInFiles bool
 	// Respelled indicates that a column accepts any spelling of a number, so that a reader would not notice a code such as 12E3 in it.
@@ -87,6 +89,16 @@ func (d Declaration) AddFormats(block *conf.Node) {
 		block.Put(textvalue.ColumnFormatsOption.Key, list)
 	}
 }
+
+// Misfit says why the values of a column do not fit its stored type. It is 0 if no reason is known.
+type Misfit uint8
+
+// The misfits, the mildest first.
+const (
+	TooNarrow  Misfit = iota + 1 // a wider type of the same kind holds them
+	OnlyAsText                   // they are numbers that only a text keeps, such as 007
+	Unparsable                   // some are of another kind, such as a word among numbers
+)
 
 // declarer builds a Declaration.
 type declarer struct {
@@ -299,6 +311,13 @@ func (d *declarer) adopt(v *value, guess Type, stored record.Type) record.Type {
 		return stored
 	case d.Evolves && (stored.Kind != record.Boolean || needed.Precision != 1):
 		stored = wider
+	case stored.Kind == record.Boolean && needed.Precision == 1: // 0 and 1 fit
+	case wider.Kind == record.String && !(stored.Kind.Numeric() && (v.parses || v.isNumeric())):
+		d.Misfit = Unparsable
+	case wider.Kind == record.String, v.isNumeric() && v.numbers[v.notation()].exceeds(wider):
+		d.Misfit = max(d.Misfit, OnlyAsText)
+	case !wider.Equal(stored):
+		d.Misfit = max(d.Misfit, TooNarrow)
 	}
 	d.Unproven = true
 	return stored

@@ -113,7 +113,11 @@ var (
 	_ = advice.Define("%s; correct the cause, and retry them or run the job again", viewRejected)
 
 	// A job that allows no rejected rows keeps none.
-	notKeptRemedy = advice.Define("correct the row that the error names, or %s to skip such rows",
+	notKeptRemedy = advice.Define("correct the row or the column that the error names, or %s to skip such rows",
+		advice.Set("dirty.max-count", "").Worded("set env.dirty.max-count"))
+
+	// Stored reports have this text.
+	_ = advice.Define("correct the row that the error names, or %s to skip such rows",
 		advice.Set("dirty.max-count", "").Worded("set env.dirty.max-count"))
 )
 

@@ -30,10 +30,19 @@ type Past struct {
 // maxDryProblems is the number of problems after which a dry run leaves out the remaining tables.
 const maxDryProblems = 20
 
-// DryRun is SaveModes without the writes. It returns errors for what a run would certainly fail at, and warnings for the targets
-// that do not answer. The plan must not be run afterwards.
+// DryRun is SaveModes without the writes. It returns errors for what a run would certainly fail at, and warnings for what it
+// may fail at. The plan must not be run afterwards.
 func DryRun(ctx context.Context, p *plan.Plan, past Past, log *slog.Logger) conf.Diagnostics {
-	var d dryRun
+	return new(dryRun).run(ctx, p, past, log)
+}
+
+// LenientDryRun is DryRun with errors only for the targets that do not answer or are readiness.Unusable.
+func LenientDryRun(ctx context.Context, p *plan.Plan, past Past, log *slog.Logger) conf.Diagnostics {
+	d := dryRun{lenient: true}
+	return d.run(ctx, p, past, log)
+}
+
+func (d *dryRun) run(ctx context.Context, p *plan.Plan, past Past, log *slog.Logger) conf.Diagnostics {
 	differences := new(report.Set)
 	for _, pipeline := range p.Pipelines {
 		d.prepared, d.altered = past.targets(p, pipeline)
@@ -43,14 +52,19 @@ func DryRun(ctx context.Context, p *plan.Plan, past Past, log *slog.Logger) conf
 			if s != p.Dirty {
 				task.Differences = differences
 			}
+			task.Doubts = func(err error) { d.doubt(s, err) }
 			d.sink(ctx, s, task)
+			d.afterSQL = d.afterSQL || slices.ContainsFunc(s.Tables, hasCustomSQL)
 		}
 	}
 	if err := account.CheckStrict(p.Env, report.Merge(slices.Concat(p.Differences, differences.Take()))); err != nil {
 		d.problems.AddErr(p.Env.Raw.Pos, err)
+		d.problems[len(d.problems)-1].Warning = d.lenient
 	}
-	return d.problems
+	return append(d.problems, d.doubts...)
 }
+
+func hasCustomSQL(t plan.SinkTable) bool { return t.Options.Raw().Lookup("custom_sql") != nil }
 
 // targets returns the tables of a pipeline whose save modes a run skips, and those that it alters before the save modes.
 func (past Past) targets(p *plan.Plan, pipeline *plan.Pipeline) (prepared, altered map[*plan.SinkTable]bool) {
@@ -79,7 +93,22 @@ func (past Past) targets(p *plan.Plan, pipeline *plan.Pipeline) (prepared, alter
 // dryRun collects the problems of the targets.
 type dryRun struct {
 	prepared, altered map[*plan.SinkTable]bool // of the present pipeline, see Past.targets
-	problems          conf.Diagnostics
+	problems, doubts  conf.Diagnostics
+	lenient           bool
+	afterSQL          bool // the custom_sql of an earlier sink may have changed any target
+}
+
+// doubt adds a warning once, although a table may be prepared twice.
+func (d *dryRun) doubt(s *plan.SinkNode, err error) {
+	problem := diagnose(s, s.Tables[0], err, true)
+	problem.Warning = true
+	if len(d.doubts) < maxDryProblems && !hasMessage(d.doubts, problem.Message) {
+		d.doubts = append(d.doubts, problem)
+	}
+}
+
+func hasMessage(problems conf.Diagnostics, message string) bool {
+	return slices.ContainsFunc(problems, func(p conf.Diagnostic) bool { return p.Message == message })
 }
 
 func (d *dryRun) sink(ctx context.Context, s *plan.SinkNode, task plugin.Task) {
@@ -113,8 +142,10 @@ func (d *dryRun) tables(ctx context.Context, s *plan.SinkNode, g plan.SinkGroup,
 		return !slices.ContainsFunc(tables, func(index int) bool { return !d.tables(ctx, s, g, task, []int{index}) })
 	}
 	problem := diagnose(s, s.Tables[g.Tables[tables[0]]], err, certain)
-	concernsSink := slices.ContainsFunc(d.problems, func(p conf.Diagnostic) bool { return p.Message == problem.Message })
-	if concernsSink {
+	if certain && !readiness.IsUnusable(err) {
+		problem.Warning = d.lenient || d.afterSQL
+	}
+	if concernsSink := hasMessage(d.problems, problem.Message); concernsSink {
 		return false
 	}
 	d.problems = append(d.problems, problem)

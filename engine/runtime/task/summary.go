@@ -11,6 +11,7 @@ import (
 	"syscall"
 
 	"seikan/engine/jobfile/conf"
+	"seikan/engine/plugin/readiness"
 	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/fault"
 )
@@ -42,6 +43,8 @@ func summarize(err error, code string) string {
 		return "more rows were rejected than the job allows"
 	case errors.As(err, new(account.StrictError)):
 		return "the job is strict, and its report has differences"
+	case readiness.CauseOf(err) != "":
+		return string(readiness.CauseOf(err))
 	case isSQL && len(state) >= 2:
 		return sqlClasses[state[:2]]
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded):

@@ -61,12 +61,16 @@ func (s *sink) chooseScope() error {
 	return nil
 }
 
+// writesOneFile reports whether the options name a single file.
+func (s *sink) writesOneFile() bool {
+	return s.single && s.layout == nil && !strings.Contains(s.naming.expression, "${") && s.sharing <= 1
+}
+
 // checkOverwriting fails unless NAME stands for exactly one file, or for binary files with their own names, and no other table of the job
 // writes there.
 func (s *sink) checkOverwriting() error {
-	oneFile := s.single && s.layout == nil && !strings.Contains(s.naming.expression, "${")
 	ownNames := s.binary() && s.naming.expression == ""
-	if (oneFile || ownNames) && s.sharing <= 1 && !s.direct && s.replaces == replacesNothing {
+	if (s.writesOneFile() || ownNames) && s.sharing <= 1 && !s.direct && s.replaces == replacesNothing {
 		return nil
 	}
 	return s.opts.Problem(ReplaceFilesKey, "", "NAME needs one table, single_file_mode and a fixed name, without direct uploads or a save mode that deletes")

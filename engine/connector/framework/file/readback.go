@@ -42,7 +42,11 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	if s.format.Name() == "parquet" && stored.restoresInstants() {
 		block.Put(textvalue.StrictnessOption.Key, textvalue.Exact.String()) // otherwise they are read as local times
 	}
-	return plugin.ReadBackConfig{Plugin: s.connector.Name, Name: "directory " + s.dir, Block: block}, nil
+	name := "directory " + s.dir
+	if s.writesOneFile() {
+		name = "file " + strings.TrimSuffix(s.dir, "/") + "/" + s.naming.numbered(s.naming.expression, 0, "")
+	}
+	return plugin.ReadBackConfig{Plugin: s.connector.Name, Name: name, Block: block}, nil
 }
 
 var _ plugin.ZoneKeeper = (*sink)(nil)

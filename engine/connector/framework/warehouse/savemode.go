@@ -55,9 +55,9 @@ func CopyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 func (s *Sink) checkWritable(t *Table) (err error) {
 	if t == nil || s.Recreates() {
 		_, err = s.CreateStatement()
-	} else {
-		_, err = s.bind(t)
+		return readiness.Unusable(err)
 	}
+	_, err = s.bind(t)
 	return err
 }
 
@@ -126,6 +126,9 @@ func (s *Sink) tryWriting(ctx context.Context, task plugin.Task, plan savemode.P
 	b, err := s.bind(stored)
 	if err != nil {
 		return err
+	}
+	if stored.View {
+		task.Doubt(advice.Errorf("%s is a view, which takes no rows; name a table instead", advice.Plain(s.Path)))
 	}
 	b.reportTypes(task.Report)
 	b.reportShifts(task.Report)

@@ -68,6 +68,8 @@ type Table struct {
 	Rebuildable bool
 	// Unprunable indicates that Server.Prune does not support the table.
 	Unprunable bool
+	// View indicates that the table only stands for a query, and takes no rows.
+	View bool
 	// Final indicates that a query sees the merged rows only with the modifier FINAL.
 	Final bool
 	// Uncountable says why the number of rows tells nothing about those that were loaded, or is "".

@@ -29,6 +29,9 @@ var (
 			For(advice.Copy, "check the name of the database")
 )
 
+// FillColumn is the remedy for a column that needs a value which the job does not write.
+var FillColumn = advice.New("give the column a default in the target, or add it to the rows with a query or a transform")
+
 // Verify names the comparison of rows in a remedy.
 var Verify = advice.New("seikan verify").For(advice.Console, "Compare rows")
 

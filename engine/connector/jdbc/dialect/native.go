@@ -62,6 +62,18 @@ type Native interface {
 	// CheckStatement returns an error if a single statement without parameters would certainly fail, as with an unknown column.
 	// It does not run the statement.
 	CheckStatement(ctx context.Context, conn *sql.Conn, statement string) error
+	// Obstacles reads what may keep the session from writing a table, which must exist.
+	Obstacles(ctx context.Context, conn *sql.Conn, table record.TablePath) (Obstacles, error)
+}
+
+// Obstacles are the facts about a table and a session that may make a write fail.
+type Obstacles struct {
+	Required       []string          // the columns that refuse null, and have no default
+	SequenceGrants map[string]string // by column, the statement without which the user cannot use its default
+	ReadOnly       bool              // the session cannot write
+	NoPolicy       bool              // row security applies to the user, and no policy allows an insert
+	NoDelete       bool              // the user may not delete rows
+	Views          []string          // that keep the table from being dropped
 }
 
 // Server is required of a Native dialect whose database is a server, with users and concurrent sessions.

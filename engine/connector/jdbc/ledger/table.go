@@ -3,11 +3,13 @@ package ledger
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -55,9 +57,18 @@ func Denied(ctx context.Context, conn *sql.Conn, d dialect.Dialect, name string)
 		err = d.MayCreate(ctx, conn, name)
 	}
 	if err != nil && d.Classify(err) == dialect.Permanent {
-		return err, nil
+		return withPrivileges(err, d.Quote(name), exists), nil
 	}
 	return nil, err
+}
+
+// withPrivileges adds all that a ledger needs to a refusal, whose own hint covers only one statement.
+func withPrivileges(refusal error, table string, exists bool) error {
+	const privileges = "SELECT, INSERT, UPDATE, DELETE"
+	if failed, ok := errors.AsType[*dialect.StatementError](refusal); ok && exists {
+		return advice.Errorf("%w; %s", failed.Err, dialect.NeedsGrant(privileges, "TABLE", table))
+	}
+	return advice.Errorf("%w; %s", refusal, advice.New("the ledger also needs the privileges %s", advice.Plain(privileges)))
 }
 
 // read runs a query outside a transaction. A table that another job has dropped in the meantime had no rows, see Finish.

@@ -151,6 +151,8 @@ func (family) Hint(err error, _ string) *advice.Message {
 		if m := mysqlDenied.FindStringSubmatch(e.Message); m != nil {
 			return dialect.NeedsGrant(m[1], "TABLE", m[2])
 		}
+	case 1364:
+		return dialect.FillColumn
 	case 1227:
 		return advice.New("the job's user needs that privilege")
 	case 1205, 3572:

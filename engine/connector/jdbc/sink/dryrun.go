@@ -30,13 +30,16 @@ func (j *joined) prepareDry(ctx context.Context, task plugin.Task, tables []int,
 	}
 	d, c := j.first.Dialect, j.first.c
 	if c.FileIsMissing(d) {
-		return checkNewFile(sinks)
+		return checkNewFile(sinks, task)
 	}
 	c.Pool = nil
 	if d.File(c.Endpoint) != "" { // a writer would change the journal mode
 		c = c.ForProbe()
 	}
 	db, conn, err := connection.Open(ctx, d, c)
+	if err != nil && c.OnServer() {
+		return readiness.Unusable(err)
+	}
 	if err != nil {
 		return err
 	}
@@ -48,13 +51,19 @@ func (j *joined) prepareDry(ctx context.Context, task plugin.Task, tables []int,
 }
 
 // checkNewFile fails if a run could not create the missing file of a database, or would miss a table in it.
-func checkNewFile(sinks []*sink) error {
+func checkNewFile(sinks []*sink, task plugin.Task) error {
 	if why := sinks[0].Dialect.Unreachable(sinks[0].c.Endpoint); why != nil {
 		return retry.Permanent(why)
 	}
 	for _, s := range sinks {
-		if s.modes.RequiresTarget() || (s.own == nil && !s.modes.Creates() && !s.mayGetTable()) {
+		if s.own != nil {
+			continue
+		}
+		if (s.modes.RequiresTarget() && s.creator == nil) || (!s.modes.Creates() && !s.mayGetTable()) {
 			return s.missingTable()
+		}
+		if err := s.checkNewTable(task); err != nil {
+			return err
 		}
 	}
 	return nil

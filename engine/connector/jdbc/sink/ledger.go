@@ -59,6 +59,7 @@ func (s *sink) Guarantee(ctx context.Context) (plugin.Guarantee, error) {
 				s.checkLog.Warn(repeatsWithoutLedger, "ledger", s.ledger, "reason", why)
 			}
 			s.ledger = ""
+			s.ledgerDenied = why
 		}
 	}
 	switch {

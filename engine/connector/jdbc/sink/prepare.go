@@ -15,6 +15,7 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/readiness"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
@@ -60,7 +61,10 @@ func (j *joined) PrepareTables(ctx context.Context, task plugin.Task, tables []i
 func (p *preparation) run(ctx context.Context, j *joined, sinks []*sink, warnsOfLedger bool) error {
 	first := j.first
 	if err := checkZones(ctx, p.conn, sinks); err != nil {
-		return err
+		return readiness.Unusable(err)
+	}
+	if first.ledgerDenied != nil && warnsOfLedger {
+		p.task.Log.Warn(repeatsWithoutLedger, "ledger", first.ledgerOption, "reason", first.ledgerDenied)
 	}
 	if first.constraints {
 		if err := j.prepareDefinitions(ctx, p.conn, p.task); err != nil {
@@ -170,6 +174,9 @@ func (p *preparation) inspect(
 	}
 	if s.dry {
 		if err := s.checkPrivileges(ctx, p.conn, info); err != nil {
+			return nil, err
+		}
+		if err := s.checkObstacles(ctx, p.conn, info, p.task); err != nil {
 			return nil, err
 		}
 	}

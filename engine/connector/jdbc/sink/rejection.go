@@ -40,10 +40,12 @@ func (w *tableWriter) reject(b *record.Batch, row int, err error) {
 	outOfRange := w.d.OutOfRange(err)
 	refused := &refusal.Error{Fixes: w.s.Fixes}
 	var blamed []string
+	var unwritten string
 	if failed, ok := errors.AsType[*dialect.StatementError](err); ok {
 		answer := w.withoutStaging(failed.Err)
 		refused.Message = answer.Error()
 		blamed = w.blamedColumns(failed.Err)
+		unwritten = w.blamedUnwritten(failed.Err)
 		err = dialect.Annotate(w.d, answer, failed.Statement, "%s rejected the row", advice.Plain(w.d.Name()))
 		if column := w.rejectedColumn(b, row, failed); column != "" {
 			err = advice.Errorf("column %s: %w", advice.Column(column), err)
@@ -52,6 +54,9 @@ func (w *tableWriter) reject(b *record.Batch, row int, err error) {
 	given := w.asGiven(b, row)
 	defer given.Release()
 	err = w.onlyRow(given).Name(err, blamed...)
+	if unwritten != "" {
+		err = advice.Errorf("%w; %s", err, advice.New("the job does not write column %s: %s", advice.Plain(unwritten), dialect.FillColumn))
+	}
 	if tooLong.MatchString(refused.Message) && w.lacksWidth(b, row) {
 		err = advice.Errorf("%w; %s", err, evolveToWiden)
 	}
@@ -141,6 +146,20 @@ func (w *tableWriter) blamedColumns(err error) []string {
 		return nil
 	}
 	return blamed
+}
+
+// blamedUnwritten returns the NOT NULL column that the database's error is about if the job does not write it, or "".
+func (w *tableWriter) blamedUnwritten(err error) string {
+	d := w.d.Abilities().ColumnBlamer
+	if d == nil || w.s.Info == nil || w.s.own != nil || w.d.Duplicate(err) {
+		return ""
+	}
+	for _, c := range w.s.Info.Schema.Columns {
+		if c.NotNull && d.Blames(err, w.s.Info, c.Name) && !w.s.writesColumn(c.Name) {
+			return c.Name
+		}
+	}
+	return ""
 }
 
 // beyondDeclared returns a column whose text exceeds the length that the source declares, as in SQLite, or "". A column

@@ -33,14 +33,22 @@ func (s *sink) TargetKey() string {
 func (s *sink) ShareTarget(sinks []plugin.Sink) {
 	s.reportSharedTarget(sinks)
 	s.sharing, s.joins = 0, false
+	s.creator = nil
+	s.evolvedBefore = false
+	isEarlier := true
 	for _, c := range sinks {
 		other, ok := c.(*sink)
+		isEarlier = isEarlier && other != s
 		switch {
 		case !ok || other.own != nil:
 		case !s.Dialect.SameName(other.qualified(), s.qualified()):
 			s.exactKey = true
 		default:
 			s.sharing++
+			s.evolvedBefore = s.evolvedBefore || (isEarlier && other.evolves)
+			if isEarlier && s.creator == nil && other.modes.Creates() {
+				s.creator = other
+			}
 			s.joins = s.joins || other.modes.Deletes()
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin/readiness"
 	"seikan/engine/plugin/savemode"
 )
 
@@ -18,6 +19,9 @@ func (s *sink) applySaveModes(ctx context.Context, conn *sql.Conn, info *dialect
 		return s.execute(ctx, conn, s.customSQL)
 	}
 	exists := info != nil
+	if s.dry && !exists && s.creator != nil {
+		return nil
+	}
 	// Another sink may create the table at the same time, so a new table is not assumed to be empty.
 	plan := savemode.Decide(s.modes, savemode.Facts{Exists: exists, ReplacedOnCommit: s.stages(), NewMayHaveRows: !s.dry})
 	if err := s.applySchemaStep(ctx, conn, plan.Schema); err != nil {
@@ -28,9 +32,10 @@ func (s *sink) applySaveModes(ctx context.Context, conn *sql.Conn, info *dialect
 	}
 	keepsTable := exists && !s.modes.Recreates()
 	alteredLater := s.redefined && (s.dry || !s.stages())
-	if keepsTable && !alteredLater {
+	alteredBefore := s.dry && s.evolvedBefore
+	if keepsTable && !alteredBefore && !alteredLater {
 		if err := s.CheckFits(info); err != nil {
-			return retry.Permanent(s.withAdditions(ctx, conn, info, err))
+			return retry.Permanent(s.withAdditions(ctx, conn, info, readiness.Unfit.Mark(err)))
 		}
 	}
 	switch plan.Data {
@@ -65,8 +70,8 @@ func (s *sink) applySchemaStep(ctx context.Context, conn *sql.Conn, step savemod
 
 // missingTable returns the error for a target that does not exist, in SeaTunnel's own words.
 func (s *sink) missingTable() error {
-	return retry.Permanent(advice.Errorf("The sink table not exist: %s; create it, or %s",
-		advice.Plain(s.Path), advice.Set("schema_save_mode", savemode.CreateIfMissing)))
+	return retry.Permanent(readiness.NotFound.Mark(advice.Errorf("The sink table not exist: %s; create it, or %s",
+		advice.Plain(s.Path), advice.Set("schema_save_mode", savemode.CreateIfMissing))))
 }
 
 func (s *sink) createTarget(ctx context.Context, conn *sql.Conn) error {
@@ -90,8 +95,8 @@ func (s *sink) requireEmpty(ctx context.Context, conn *sql.Conn) error {
 		return err
 	}
 	// SeaTunnel's own words
-	return retry.Permanent(advice.Errorf("The target data source already has data: %s; empty it, or %s or %s",
-		advice.Plain(s.Path), advice.Set("data_save_mode", savemode.AppendData), advice.Do(advice.Replace, savemode.DropData)))
+	return retry.Permanent(readiness.NotEmpty.Mark(advice.Errorf("The target data source already has data: %s; empty it, or %s or %s",
+		advice.Plain(s.Path), advice.Set("data_save_mode", savemode.AppendData), advice.Do(advice.Replace, savemode.DropData))))
 }
 
 // requireKey fails if the table has rows that new ones could not replace. If an unfinished copy has created the table,

@@ -69,6 +69,7 @@ type sink struct {
 	retries      int
 	ledger       string // name of the table, or "" without exactly-once
 	ledgerOption string // ledger_table, whether or not a ledger is kept
+	ledgerDenied error  // why the plan does without the ledger, or nil
 	required     bool   // the job file asks for exactly-once; otherwise, the ledger is kept if the job may do so
 
 	singleTransaction bool // see single_transaction.go
@@ -98,6 +99,10 @@ type sink struct {
 	joins       bool // another of these sinks replaces the old rows
 	sharing     int  // number of sinks of the job that write to the table, including this one; 0 if not known
 	needsTarget bool // see plugin.Job.NeedsTargets
+
+	// A dry run does not see what the earlier sinks of the same table do to it.
+	creator       *sink // the first of them that creates a missing table, or nil
+	evolvedBefore bool  // one of them adds columns
 
 	doubtsRows bool // of the first table of a group, see DoubtsRows
 }

@@ -1,0 +1,50 @@
+package readiness
+
+import (
+	"errors"
+
+	"seikan/engine/foundation/advice"
+)
+
+// mark adds a fact to an error, and does not change its text.
+type mark struct{ error }
+
+func (m mark) Unwrap() error          { return m.error }
+func (m mark) Parts() *advice.Message { return advice.Of(m.error) }
+
+type unusable struct{ mark }
+
+// Unusable marks a problem of a target that fails even a lenient check, as in release 0.3.0. It returns nil for nil.
+func Unusable(err error) error {
+	if err == nil {
+		return nil
+	}
+	return unusable{mark{err}}
+}
+
+// IsUnusable reports whether Unusable has marked an error.
+func IsUnusable(err error) bool { return errors.As(err, new(unusable)) }
+
+// Cause says why a target refuses a job. It has no names or values, so that an alert may quote it.
+type Cause string
+
+// The causes.
+const (
+	Unfit    Cause = "a target lacks a column or a key that the job needs"
+	NotFound Cause = "a target does not exist"
+	NotEmpty Cause = "a target has rows, which the save mode does not allow"
+)
+
+type caused struct {
+	mark
+	cause Cause
+}
+
+// Mark adds the cause to an error, which must not be nil.
+func (c Cause) Mark(err error) error { return caused{mark{err}, c} }
+
+// CauseOf returns the cause with which an error is marked, or "".
+func CauseOf(err error) Cause {
+	marked, _ := errors.AsType[caused](err)
+	return marked.cause
+}
