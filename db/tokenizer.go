@@ -81,7 +81,7 @@ func tokenize(sql string) []token {
 
 func wordByte(c byte) bool {
 	isDigit := c >= '0' && c <= '9'
-	isLetter := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
+	isLetter := (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
 	return c == '_' || c == '$' || c >= 0x80 || isDigit || isLetter
 }
 

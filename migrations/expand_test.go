@@ -46,7 +46,7 @@ func onlyAdds(sql string, own []string) error {
 		}
 		return nil
 	}
-	if m := newRows.FindStringSubmatch(sql); m != nil && !known(m[1]) || newView.MatchString(sql) {
+	if m := newRows.FindStringSubmatch(sql); (m != nil && !known(m[1])) || newView.MatchString(sql) {
 		return nil
 	}
 	return fmt.Errorf("it changes or takes away what others use")

@@ -22,7 +22,7 @@ func ownLogin(path string) bool {
 // toConsole sends browsers that open the root to the console, from whichever host. Other clients get next's answer.
 func (c *Config) toConsole(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		root := r.URL.Path == "/" || c.ContextPath != "" && strings.TrimSuffix(r.URL.Path, "/") == c.ContextPath
+		root := r.URL.Path == "/" || (c.ContextPath != "" && strings.TrimSuffix(r.URL.Path, "/") == c.ContextPath)
 		if !root || !forPages(r) {
 			next.ServeHTTP(w, r)
 			return

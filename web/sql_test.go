@@ -221,7 +221,7 @@ func TestRowsAreNeverMissingUnnoticed(t *testing.T) {
 		{"format=csv&max_rows=2", 200, "i\n1\n2\n"},
 	} {
 		answer, text := s.ask(t, "POST", "/sql?"+c.query, many)
-		if answer.StatusCode != c.status || !strings.Contains(text, c.want) || answer.StatusCode == 200 && answer.Header.Get("Seikan-Truncated") != "true" {
+		if answer.StatusCode != c.status || !strings.Contains(text, c.want) || (answer.StatusCode == 200 && answer.Header.Get("Seikan-Truncated") != "true") {
 			t.Errorf("%s: %s %s (%v), want %d with %s", c.query, answer.Status, text, answer.Header, c.status, c.want)
 		}
 	}

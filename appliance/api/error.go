@@ -104,7 +104,7 @@ func decodeError(status int, text []byte) error {
 		ErrorBody
 		Message string `json:"message"` // from auth.Guard, which rejects requests before the node sees them
 	}
-	if json.Unmarshal(text, &body) != nil || body.Error == "" && body.Message == "" {
+	if json.Unmarshal(text, &body) != nil || (body.Error == "" && body.Message == "") {
 		if bytes.HasPrefix(bytes.TrimSpace(text), []byte("<")) {
 			return fmt.Errorf("the server at this address is not a Seikan node: it answers with a web page (HTTP status %d)", status)
 		}

@@ -150,7 +150,7 @@ func joined(e ast.Expr) (string, bool) {
 	case *ast.BinaryExpr:
 		left, isLeft := joined(e.X)
 		right, isRight := joined(e.Y)
-		if e.Op != token.ADD || !isLeft && !isRight {
+		if e.Op != token.ADD || (!isLeft && !isRight) {
 			return "", false
 		}
 		if !isLeft {

@@ -25,7 +25,7 @@ func TestAJobCannotRedirectAConnection(t *testing.T) {
 				continue
 			}
 			for _, o := range spec.Options {
-				if o.NoEffect != "" || kind.Find(o.Key) == nil && !directing.MatchString(o.Key) {
+				if o.NoEffect != "" || (kind.Find(o.Key) == nil && !directing.MatchString(o.Key)) {
 					continue
 				}
 				for _, key := range append([]string{o.Key}, o.Aliases...) {

@@ -23,7 +23,7 @@ func TestOptionsForForms(t *testing.T) {
 				t.Errorf("%s %s: %s has no effect, but is a main option", s.Kind, s.Name, o.Key)
 			}
 		}
-		if main > 13 || main < min(len(s.Options), 4) && len(s.Options) > 10 || main == 0 {
+		if main > 13 || (main < min(len(s.Options), 4) && len(s.Options) > 10) || main == 0 {
 			t.Errorf("%s %s: %d of %d options are main options; expected 4 to 13", s.Kind, s.Name, main, len(s.Options))
 		}
 		var check func(options []option.Option, rules []option.Rule)

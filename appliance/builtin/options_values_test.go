@@ -106,7 +106,7 @@ func otherValues(o *option.Option, block *conf.Node) []value {
 			numbers = append(numbers, 1e38, 1e300)
 		}
 		for _, n := range numbers {
-			if o.Min == o.Max || n >= o.Min && (o.Max < o.Min || n <= o.Max) {
+			if o.Min == o.Max || (n >= o.Min && (o.Max < o.Min || n <= o.Max)) {
 				add(true, parseValue(strconv.FormatFloat(n, 'f', -1, 64)))
 			}
 		}

@@ -23,7 +23,7 @@ func verifyBackups(ctx context.Context, t *terminal, o openedBackups, args []str
 		_, err := backup.Verify(ctx, o.store, i, o.key, o.selector())
 		switch sealed := errors.Is(err, backup.ErrKey) || errors.Is(err, backup.ErrNewer); {
 		case err == nil:
-		case ctx.Err() != nil || !sealed && !errors.Is(err, backup.ErrDamaged): // the storage failed, not the backup
+		case ctx.Err() != nil || (!sealed && !errors.Is(err, backup.ErrDamaged)): // the storage failed, not the backup
 			return err
 		default:
 			one.Good = false

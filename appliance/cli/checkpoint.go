@@ -108,7 +108,7 @@ func withCheckpoints(ctx context.Context, t *terminal, f func(checkpointStore) e
 func resolveKey(ctx context.Context, l jobStore, text string, rule nameRule) (state.Key, error) {
 	parts := strings.Split(text, "/")
 	last := len(parts) - 1
-	if last == 2 && parts[0] != "" || last > 2 && !isJobID(parts[0]) {
+	if (last == 2 && parts[0] != "") || (last > 2 && !isJobID(parts[0])) {
 		pipeline, perr := strconv.ParseInt(parts[last-1], 10, 32)
 		id, ierr := strconv.ParseInt(parts[last], 10, 64)
 		if perr == nil && ierr == nil && pipeline >= 0 && id > 0 {

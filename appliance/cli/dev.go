@@ -246,7 +246,7 @@ func devSubmit(t *terminal, nodes []devNode) string {
 	if problems.Err() == nil && cfg.Client.ClusterName == devCluster {
 		for _, m := range cfg.Client.Members {
 			if slices.ContainsFunc(nodes, func(n devNode) bool {
-				return n.addr == m.String() || n.addr == "127.0.0.1:"+fmt.Sprint(m.Port) && m.Host == "localhost"
+				return n.addr == m.String() || (n.addr == "127.0.0.1:"+fmt.Sprint(m.Port) && m.Host == "localhost")
 			}) {
 				return script
 			}

@@ -49,7 +49,7 @@ func TestHelpIsGroupedByTask(t *testing.T) {
 	const longestPlainList = 6
 	eachCommand(cli.Root(), func(c *cobra.Command) {
 		grouped := len(c.Groups()) > 0
-		if grouped && !c.AllChildCommandsHaveGroup() || !grouped && len(listedCommands(c)) > longestPlainList {
+		if (grouped && !c.AllChildCommandsHaveGroup()) || (!grouped && len(listedCommands(c)) > longestPlainList) {
 			t.Errorf("%s lists commands without a group", c.CommandPath())
 		}
 	})

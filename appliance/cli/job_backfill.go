@@ -23,7 +23,7 @@ func backfillCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comma
 		lacksRange := r.From == "" || r.To == ""
 		conflicts := resume && cancel
 		cannotBegin := resume || cancel || lacksRange
-		if conflicts || begins && cannotBegin {
+		if conflicts || (begins && cannotBegin) {
 			return coded{exitUsage, errors.New("backfill expects --from and --to, or --resume, or --cancel")}
 		}
 		if begins {

@@ -110,7 +110,7 @@ func (r runRequest) printReport(ctx context.Context, t *terminal, l jobStore, j 
 		r.people.report(ctx, t, r, l, j, stored)
 		return
 	}
-	if stored == nil || j.Status != state.Finished && isBlank(*stored) {
+	if stored == nil || (j.Status != state.Finished && isBlank(*stored)) {
 		return
 	}
 	reader := t.readerOf(shownIn(l, j.ID, j.Name))

@@ -26,12 +26,12 @@ func TestEveryNamedCommandExists(t *testing.T) {
 			return err
 		}
 		if d.IsDir() {
-			if n := d.Name(); n == "node_modules" || n == "build" || n == "bin" || path != root && strings.HasPrefix(n, ".") {
+			if n := d.Name(); n == "node_modules" || n == "build" || n == "bin" || (path != root && strings.HasPrefix(n, ".")) {
 				return filepath.SkipDir
 			}
 			return nil
 		}
-		if ext := filepath.Ext(path); ext != ".go" && ext != ".md" && ext != ".sh" && ext != ".yaml" || strings.HasSuffix(path, "_test.go") {
+		if ext := filepath.Ext(path); (ext != ".go" && ext != ".md" && ext != ".sh" && ext != ".yaml") || strings.HasSuffix(path, "_test.go") {
 			return nil
 		}
 		text, err := os.ReadFile(path)
@@ -44,7 +44,7 @@ func TestEveryNamedCommandExists(t *testing.T) {
 			}
 			count++
 			c, _, err := all.Find(m[1:2])
-			if err != nil || c.Name() != m[1] && !c.HasAlias(m[1]) {
+			if err != nil || (c.Name() != m[1] && !c.HasAlias(m[1])) {
 				t.Errorf("%s: there is no command %q", path, m[0])
 				continue
 			}

@@ -254,7 +254,7 @@ func createdFiles(files *file.Activity) []string {
 
 // end prints the last line, once. A copy calls it after all that follows its job, which may still fail. o may be nil.
 func (o *textOutput) end(t *terminal, code int) {
-	if o == nil || o.ending == nil || code != exitOK && code != exitCanceled {
+	if o == nil || o.ending == nil || (code != exitOK && code != exitCanceled) {
 		return
 	}
 	fmt.Fprintln(t.out, o.ending)

@@ -21,7 +21,7 @@ func runState(t *terminal, r runRequest) (dir string, temporary *temporaryState,
 	switch {
 	case err == nil:
 		return dir, nil, nil
-	case chosen || r.restore != "" || dir != "" && !isUnwritable(err):
+	case chosen || r.restore != "" || (dir != "" && !isUnwritable(err)):
 		return "", nil, fmt.Errorf("create the state directory: %w; set SEIKAN_STATE_DIR to a writable one", err)
 	}
 	if dir, err = os.MkdirTemp("", "seikan-state-"); err != nil {

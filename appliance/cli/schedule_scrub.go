@@ -31,7 +31,7 @@ func scrubSchedules(ctx context.Context, t *terminal) {
 }
 
 func scrubSchedule(ctx context.Context, t *terminal, l *local.State, s state.SavedJob) error {
-	if status, _, err := schedules.Outcome(ctx, l.Jobs, s); err != nil || status != "" && !status.Ended() {
+	if status, _, err := schedules.Outcome(ctx, l.Jobs, s); err != nil || (status != "" && !status.Ended()) {
 		return err // the run records its end under the old name
 	}
 	var run scheduledRun

@@ -148,7 +148,7 @@ func compatCancel(ctx context.Context, t *terminal, l jobStore, ids []string) (a
 	for _, id := range ids {
 		_, err := stopJob(ctx, l, id, state.WantCancel)
 		var c coded
-		if errors.Is(err, errEnded) || errors.As(err, &c) && c.code == exitNotFound {
+		if errors.Is(err, errEnded) || (errors.As(err, &c) && c.code == exitNotFound) {
 			fmt.Fprintln(t.err, "warning:", err)
 			continue
 		}

@@ -173,7 +173,7 @@ func TestServerFlags(t *testing.T) {
 		"expected a value after parameter -r": {"-r"}} {
 		term, out, errs := capture()
 		code := compatCluster(context.Background(), term, args)
-		if text := out.String() + errs.String(); !strings.Contains(text, want) || code != 234 && (code != 1 || args[0] != "-r") {
+		if text := out.String() + errs.String(); !strings.Contains(text, want) || (code != 234 && (code != 1 || args[0] != "-r")) {
 			t.Errorf("%v: exit code %d, %s", args, code, text)
 		}
 	}

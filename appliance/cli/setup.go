@@ -127,7 +127,7 @@ func (r setupRequest) run(ctx context.Context, t *terminal) error {
 	paths := map[string]string{}
 	for _, f := range now.Files {
 		paths[f.Name] = f.Path
-		if f.Path == "" || !filepath.IsAbs(f.Path) && now.Home != "" {
+		if f.Path == "" || (!filepath.IsAbs(f.Path) && now.Home != "") {
 			paths[f.Name] = filepath.Join(now.Home, "config", f.Name)
 		}
 	}
@@ -155,7 +155,7 @@ func (r setupRequest) run(ctx context.Context, t *terminal) error {
 // portsOfRoles requires ports in the member list of separate roles. A member without one is expected at
 // this node's port, but masters and workers have different default ports.
 func portsOfRoles(a setup.Answers) error {
-	if a.Role != config.Master && a.Role != config.Worker || len(a.Members) < 2 {
+	if (a.Role != config.Master && a.Role != config.Worker) || len(a.Members) < 2 {
 		return nil
 	}
 	for _, text := range a.Members {
@@ -193,7 +193,7 @@ func (r setupRequest) write(ctx context.Context, t *terminal, asked *questioner,
 	changed, replaced := false, false
 	for _, c := range changes {
 		if c.Changed() {
-			changed, replaced = true, replaced || c.Exists && !c.Made
+			changed, replaced = true, replaced || (c.Exists && !c.Made)
 			showChange(t, c, a.Secrets())
 		}
 	}
@@ -280,7 +280,7 @@ func secretLine(line string) bool {
 
 // answers returns the current answers, changed by the flags.
 func (r setupRequest) answers(a setup.Answers) (setup.Answers, error) {
-	a.Witness = a.Witness && a.Role == config.Master || r.witness
+	a.Witness = (a.Witness && a.Role == config.Master) || r.witness
 	if r.given("cluster-name") {
 		a.ClusterName = r.name
 	}

@@ -152,7 +152,7 @@ func TestDoctorSaysWhatToChangeAndExitsByIt(t *testing.T) {
 	}
 	found := false
 	for _, f := range out.Findings {
-		found = found || f.Check == "cluster key" && f.Level == "problem" && strings.HasPrefix(f.Do, "chmod 0640 ")
+		found = found || (f.Check == "cluster key" && f.Level == "problem" && strings.HasPrefix(f.Do, "chmod 0640 "))
 	}
 	if !found {
 		t.Errorf("the key for everyone is not found: %+v", out)

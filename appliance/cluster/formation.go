@@ -240,7 +240,7 @@ func (g *Gossip) meet(ctx context.Context, d member.Decision) {
 			g.outdated(other.ClusterID, other.Addr)
 			return
 		}
-		foreign := errors.As(err, &refused) || err == nil && other.ClusterID != "" && other.ClusterID != g.Disk.ClusterID()
+		foreign := errors.As(err, &refused) || (err == nil && other.ClusterID != "" && other.ClusterID != g.Disk.ClusterID())
 		if foreign && refused.Reason != logged {
 			logged = refused.Reason
 			g.Log.Error("a node in the member list belongs to another cluster", "addr", refused.Addr, "why", refused.Reason,

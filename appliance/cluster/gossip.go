@@ -58,7 +58,7 @@ func (g *Gossip) compare(ctx context.Context, list *member.List) {
 		if e.Kind == member.Left || e.Kind == member.Failed || other == nil {
 			continue
 		}
-		if before, ok := warned[e.Member.NodeID]; *other == g.Config.BackupCount || ok && before == *other {
+		if before, ok := warned[e.Member.NodeID]; *other == g.Config.BackupCount || (ok && before == *other) {
 			continue
 		}
 		warned[e.Member.NodeID] = *other

@@ -90,7 +90,7 @@ func (k *Keyring) reload() {
 		}
 		before, h.problem = h.problem, problem
 	})
-	if problem != "" && problem != before || changeErr != nil {
+	if (problem != "" && problem != before) || changeErr != nil {
 		k.Log.Error("a cluster key file is ignored, and the node keeps its keys", "file", path, "reason", problem, "error", changeErr)
 	}
 }

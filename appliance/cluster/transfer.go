@@ -54,7 +54,7 @@ func successor(self, wanted string, all []transferCandidate) (string, error) {
 	}
 	best, why := transferCandidate{}, ""
 	for _, h := range all {
-		if wanted != "" && h.id != wanted || wanted == "" && h.id == self {
+		if (wanted != "" && h.id != wanted) || (wanted == "" && h.id == self) {
 			continue
 		}
 		if reason := h.unfit(index); reason != "" {

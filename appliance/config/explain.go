@@ -108,7 +108,7 @@ func (l *loader) list(prefix string, options []option.Option, v *option.Values) 
 				l.below(key, v.Tree(o.Key), o.Sensitive, "")
 			}
 		default:
-			if given || o.Default != nil && o.Default != "" {
+			if given || (o.Default != nil && o.Default != "") {
 				l.set(Setting{Key: key, Value: valueText(o, v), From: from(v.ValuePos(o.Key), given)})
 			}
 		}

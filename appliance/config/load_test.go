@@ -306,7 +306,7 @@ func TestDockerMemberListReplacesTheFiles(t *testing.T) {
 			if got := text(cfg.Network.Members); role != Client && got != c.member {
 				t.Errorf("%s, %s: the members are %q, want %q", c.name, role, got, c.member)
 			}
-			if c.said != "" && role != Client && !strings.Contains(ps.Error(), c.said) || c.said == "" && ps.Err() != nil {
+			if (c.said != "" && role != Client && !strings.Contains(ps.Error(), c.said)) || (c.said == "" && ps.Err() != nil) {
 				t.Errorf("%s, %s: %v", c.name, role, ps)
 			}
 			from := "environment " + dockerMembers

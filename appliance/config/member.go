@@ -51,7 +51,7 @@ func ParseMember(s string) (Member, error) {
 		return Member{}, fmt.Errorf("%q has no valid host", s)
 	}
 	m := Member{Host: host}
-	if port != "" || strings.HasSuffix(s, ":") && host != s {
+	if port != "" || (strings.HasSuffix(s, ":") && host != s) {
 		n, err := strconv.Atoi(port)
 		if err != nil || n < 1 || n > 65535 {
 			return Member{}, fmt.Errorf("%q is not a port between 1 and 65535", port)
@@ -226,7 +226,7 @@ func (n Network) Single(onlyThisHost bool) (conf.Diagnostic, bool) {
 	p := conf.Diagnostic{Code: codeMember, Warning: true}
 	bound, err := netip.ParseAddr(n.BindAddress)
 	switch {
-	case !onlyThisHost || err == nil && bound.IsLoopback():
+	case !onlyThisHost || (err == nil && bound.IsLoopback()):
 		return p, false
 	case !n.OnlyLoopback():
 		p.Message = "the member list has only this node: others need the cluster key to join"

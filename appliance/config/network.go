@@ -141,7 +141,7 @@ func (l *loader) restV1(v *option.Values, props map[string]option.Pair) {
 }
 
 func (l *loader) boolean(v *conf.Node, what string) bool {
-	if !v.Scalar() || !strings.EqualFold(v.Text, "true") && !strings.EqualFold(v.Text, "false") {
+	if !v.Scalar() || (!strings.EqualFold(v.Text, "true") && !strings.EqualFold(v.Text, "false")) {
 		l.fail(v.Pos, codeValue, "expected true or false", "%s: enabled must be true or false", what)
 	}
 	return strings.EqualFold(v.Text, "true")

@@ -44,7 +44,7 @@ func (l *loader) sql(s *option.Values) {
 // sqlPorts reports a port that is in use by another part of the node.
 func (l *loader) sqlPorts() {
 	c := l.cfg
-	if p := c.SQL.PostgresPort; p > 0 && (p == c.Network.Port || c.HTTP.Enabled && p == c.HTTP.Port) {
+	if p := c.SQL.PostgresPort; p > 0 && (p == c.Network.Port || (c.HTTP.Enabled && p == c.HTTP.Port)) {
 		l.fail(conf.Pos{}, codeConflict, "choose another seatunnel.seikan.sql.postgres-port", "the port for PostgreSQL clients is also the node port or the HTTP port: %d", p)
 	}
 }

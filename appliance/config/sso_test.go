@@ -48,7 +48,7 @@ func TestSingleSignOnRequiresTLSAndACompleteSetup(t *testing.T) {
 		`oidc: {client-id: seikan}`:                                        "needs issuer",
 		`recheck-seconds: 0, oidc: {issuer: "https://h", client-id: some}`: "recheck-seconds",
 	} {
-		if _, said := withSSO(t, "https://seikan.example.com", providers); !strings.Contains(said, want) || want == "" && said != "" {
+		if _, said := withSSO(t, "https://seikan.example.com", providers); !strings.Contains(said, want) || (want == "" && said != "") {
 			t.Errorf("%s: %q, want %q", providers, said, want)
 		}
 	}

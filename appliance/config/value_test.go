@@ -250,7 +250,7 @@ func TestTLSNeedsItsParts(t *testing.T) {
 			m[k] = v
 		}
 		_, ps := Load(Options{SeaTunnelFile: "config/seatunnel.yaml", Env: environment(), ReadFile: files(m)})
-		if err := ps.Err(); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+		if err := ps.Err(); (err == nil) != (want == "") || (err != nil && !strings.Contains(err.Error(), want)) {
 			t.Errorf("%s: got %v, want %q", tls, ps, want)
 		}
 	}
@@ -269,7 +269,7 @@ func TestCommandsHaveTLSOfTheirOwn(t *testing.T) {
 	} {
 		m["config/hazelcast-client.yaml"] = "hazelcast-client: {seikan: {tls: " + tls + "}}"
 		c, ps := Load(Options{Role: Client, SeaTunnelFile: "config/seatunnel.yaml", ClientFile: "config/hazelcast-client.yaml", Env: environment(), ReadFile: files(m)})
-		if (ps.Err() == nil) != want.On() || want.On() && c.TLS != want {
+		if (ps.Err() == nil) != want.On() || (want.On() && c.TLS != want) {
 			t.Errorf("%s: got %+v, %v", tls, c.TLS, ps)
 		}
 	}

@@ -180,7 +180,7 @@ func votes(f Facts) []Finding {
 		}
 	}
 	want := planned(n, f.Config.BackupCount)
-	if n == 2 || f.Status != nil && have == 1 && n > 1 {
+	if n == 2 || (f.Status != nil && have == 1 && n > 1) {
 		l.add(Warning, name, fmt.Sprintf("one of %d nodes has a vote", n), "three votes", "run seikan setup --witness on a third host, which may be a small one: without the node that has the vote, the cluster stops")
 	}
 	if need := 2*f.Config.BackupCount + 1; n > 2 && n < need {

@@ -192,7 +192,7 @@ func TestEachProblemIsFoundWithAFix(t *testing.T) {
 			if i < 0 {
 				t.Fatalf("not found: %+v", all)
 			}
-			if all[i].Do == "" || all[i].Level != Unknown && all[i].Expected == "" || all[i].Where == "" {
+			if all[i].Do == "" || (all[i].Level != Unknown && all[i].Expected == "") || all[i].Where == "" {
 				t.Errorf("it does not say what is expected, where, or what to do: %+v", all[i])
 			}
 			if want := map[Level]int{Unknown: 0, Warning: 1, Problem: 2}[c.level]; Worst(all) != want {

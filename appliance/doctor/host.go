@@ -54,7 +54,7 @@ func applicable(f Facts) conf.Diagnostics {
 	// Nodes do not compare their directories of backups. On the same file system as the checkpoints, these are shared, too.
 	backups := device["backups"] != 0 && device["backups"] == device["checkpoints"]
 	return slices.DeleteFunc(slices.Clone(f.Problems), func(p conf.Diagnostic) bool {
-		return config.WarnsIfNotShared(p, f.Config.Checkpoint.Storage) || backups && config.WarnsIfNotShared(p, f.Config.MapStore.Storage)
+		return config.WarnsIfNotShared(p, f.Config.Checkpoint.Storage) || (backups && config.WarnsIfNotShared(p, f.Config.MapStore.Storage))
 	})
 }
 

@@ -22,7 +22,7 @@ func foreign(owner Account, dirs ...string) (out []Foreign) {
 		}
 		s := Foreign{Dir: dir}
 		_ = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-			if err != nil || path != dir && !d.Type().IsRegular() { // such as lost+found
+			if err != nil || (path != dir && !d.Type().IsRegular()) { // such as lost+found
 				return nil
 			}
 			if f := file(path); f.Exists && f.UID != owner.UID && !f.writableBy(owner) {

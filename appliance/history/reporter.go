@@ -134,7 +134,7 @@ func (r *Reporter) post(ctx context.Context, events []state.Event) error {
 // fields of that type. The detail of an event is JSON or empty.
 func reported(e state.Event) map[string]any {
 	out := map[string]any{}
-	if e.Kind != "STATUS" && json.Unmarshal([]byte(e.Detail), &out) != nil || out == nil {
+	if (e.Kind != "STATUS" && json.Unmarshal([]byte(e.Detail), &out) != nil) || out == nil {
 		out = map[string]any{}
 	}
 	delete(out, "parts") // see state.Event.Parts

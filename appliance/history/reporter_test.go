@@ -67,7 +67,7 @@ func TestEventsArePostedOnceInOrder(t *testing.T) {
 		t.Fatalf("posted: %v", r.posts)
 	}
 	last := r.posts[0][5]
-	if last["jobId"] != "7" || last["eventType"] != "JOB_STATUS" || last["jobStatus"] != "FAILED" || last["createdTime"] != float64(p.now.UnixMilli()) && last["createdTime"] == nil {
+	if last["jobId"] != "7" || last["eventType"] != "JOB_STATUS" || last["jobStatus"] != "FAILED" || (last["createdTime"] != float64(p.now.UnixMilli()) && last["createdTime"] == nil) {
 		t.Errorf("the last event is %v", last)
 	}
 	if r.header.Get("Content-Type") != "application/json" || r.header.Get("X-Token") != "t" {

@@ -223,7 +223,7 @@ func TestHistoryIsArchivedOnceWhereverTheLeaderDies(t *testing.T) {
 			p.now = p.now.Add(2 * time.Hour)
 			fault(p, s, b)
 			err := p.retention(s, b).Pass(t.Context())
-			if err != nil && !errors.Is(err, errInjected) || !s.fired && b.n >= 0 && name != "nowhere" {
+			if (err != nil && !errors.Is(err, errInjected)) || (!s.fired && b.n >= 0 && name != "nowhere") {
 				t.Fatalf("the first pass: %v, the store broke: %v", err, s.fired)
 			}
 			for range 2 {

@@ -280,7 +280,7 @@ func (s *Sampler) byTable(r rpc.TaskReport, gained map[string]int64) map[int]map
 		if strings.HasPrefix(what, "Sink") {
 			v = vertexOf(table)
 		}
-		if n == 0 || v == 0 || !isRowCount(what) && !strings.HasSuffix(what, "Bytes") {
+		if n == 0 || v == 0 || (!isRowCount(what) && !strings.HasSuffix(what, "Bytes")) {
 			continue
 		}
 		if out[v] == nil {

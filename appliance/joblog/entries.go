@@ -229,7 +229,7 @@ func (r *search) back(file int, offset int64) (Part, error) {
 			}
 			out.Entries = append(out.Entries, e)
 		}
-		if out.More || searched >= maxLogPart && (offset > 0 || file > 0) {
+		if out.More || (searched >= maxLogPart && (offset > 0 || file > 0)) {
 			out.More = true
 			break
 		}

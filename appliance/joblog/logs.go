@@ -125,7 +125,7 @@ func (l *Logs) write(level slog.Level, job, line string) error {
 
 func (l *Logs) append(f *logFile, line string, now time.Time) error {
 	day := now.Format(time.DateOnly)
-	if f.size > 0 && (day != f.day || l.cfg.MaxBytes > 0 && f.size+int64(len(line)) > l.cfg.MaxBytes) {
+	if f.size > 0 && (day != f.day || (l.cfg.MaxBytes > 0 && f.size+int64(len(line)) > l.cfg.MaxBytes)) {
 		l.rotate(f, now)
 	}
 	n, err := io.WriteString(f.f, line)
@@ -149,7 +149,7 @@ func (l *Logs) rotate(f *logFile, now time.Time) {
 	}
 	old := rolled(f.path)
 	for i, a := range old {
-		if l.cfg.MaxFiles > 0 && len(old)-i > l.cfg.MaxFiles || l.cfg.MaxAge > 0 && now.Sub(a.at) > l.cfg.MaxAge {
+		if (l.cfg.MaxFiles > 0 && len(old)-i > l.cfg.MaxFiles) || (l.cfg.MaxAge > 0 && now.Sub(a.at) > l.cfg.MaxAge) {
 			_ = os.Remove(a.path)
 		}
 	}

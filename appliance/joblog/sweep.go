@@ -40,11 +40,11 @@ func logsToDrop(files []keptLog, cfg config.Logs, now time.Time, expired func(jo
 	}
 	for _, f := range files {
 		age := now.Sub(f.at)
-		idle := f.rolled || f.job != "" && age > idleFile
+		idle := f.rolled || (f.job != "" && age > idleFile)
 		old := cfg.MaxAge > 0 && age > cfg.MaxAge
 		large := cfg.MaxTotal > 0 && all > cfg.MaxTotal
 		withinLimits := !old && !large
-		if !idle || withinLimits && (f.job == "" || !expired(f.job)) {
+		if !idle || (withinLimits && (f.job == "" || !expired(f.job))) {
 			continue
 		}
 		out = append(out, f.name)

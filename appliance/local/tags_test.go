@@ -19,7 +19,7 @@ func TestJobsThatRequireTagsAreRejected(t *testing.T) {
 		if problems.Err() != nil {
 			t.Fatal(problems)
 		}
-		if err := checkTags(env); want == "" && err != nil || want != "" && (err == nil || !strings.HasPrefix(err.Error(), want)) {
+		if err := checkTags(env); (want == "" && err != nil) || (want != "" && (err == nil || !strings.HasPrefix(err.Error(), want))) {
 			t.Errorf("%s: %v", text, err)
 		}
 	}

@@ -204,7 +204,7 @@ func javaPeer(t *testing.T, addr string) {
 			t.Error(err)
 		}
 		var got bytes.Buffer
-		if _, err := io.Copy(&got, conn); err != nil && strings.Contains(err.Error(), "timeout") || got.Len() > 0 {
+		if _, err := io.Copy(&got, conn); (err != nil && strings.Contains(err.Error(), "timeout")) || got.Len() > 0 {
 			t.Errorf("%s is answered by %q, %v", preface, &got, err)
 		}
 		_ = conn.Close()

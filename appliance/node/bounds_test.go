@@ -35,7 +35,7 @@ func TestStateThatIsFullTakesNoNewJobUntilItIsSmaller(t *testing.T) {
 		if err := s.refuses(); errors.Is(err, api.ErrStateFull) != c.full {
 			t.Errorf("%d bytes: %v", c.bytes, err)
 		}
-		if got := log.String(); !strings.Contains(got, c.says) || c.says == "" && got != "" {
+		if got := log.String(); !strings.Contains(got, c.says) || (c.says == "" && got != "") {
 			t.Errorf("%d bytes: the log says %q", c.bytes, got)
 		}
 	}
@@ -60,7 +60,7 @@ func TestOnlyExistingLimitsAreShown(t *testing.T) {
 		{api.StateStatus{Bytes: 2 << 30, Warn: 1 << 30}, "2048 MiB", "new jobs"},
 		{api.StateStatus{Bytes: 4 << 30, Max: 4 << 30}, "full", ""},
 	} {
-		if got := c.s.Warning(); !strings.Contains(got, c.says) || c.not != "" && strings.Contains(got, c.not) {
+		if got := c.s.Warning(); !strings.Contains(got, c.says) || (c.not != "" && strings.Contains(got, c.not)) {
 			t.Errorf("%+v: %q", c.s, got)
 		}
 	}

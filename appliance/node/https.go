@@ -86,7 +86,7 @@ func (s *httpServer) reach() (remote bool, urls []string) {
 	name, _ := os.Hostname() // "" is left out
 	host, _ := hostPort(s.network.Advertised())
 	hosts := []string{name, host}
-	if addr, err := netip.ParseAddr(host); host == "localhost" || err == nil && addr.IsLoopback() { // a node that is alone
+	if addr, err := netip.ParseAddr(host); host == "localhost" || (err == nil && addr.IsLoopback()) { // a node that is alone
 		for _, a := range config.LocalAddresses() {
 			if a.Is4() && a.IsGlobalUnicast() {
 				hosts = append(hosts, a.String())

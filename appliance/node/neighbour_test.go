@@ -67,7 +67,7 @@ func TestJobsWithAChosenIDHaveAttemptsOfTheirOwn(t *testing.T) {
 			t.Fatal(err)
 		}
 		first := p[len(p)-1].Attempt
-		if drawn := c.GeneratedID || c.ID == ""; drawn != (first < 1000) || !drawn && seen[first] || first%1000 > 2 {
+		if drawn := c.GeneratedID || c.ID == ""; drawn != (first < 1000) || (!drawn && seen[first]) || first%1000 > 2 {
 			t.Errorf("job %q begins with attempt %d", c.ID, first)
 		}
 		seen[first] = true

@@ -98,7 +98,7 @@ sink { Jdbc { url = "jdbc:sqlite:%s/x.db", generate_sink_sql = true, table = t, 
 		"ATTACH '" + secrets + "/y.db' AS y": false,
 	} {
 		j := c.ended(submitText(t, c, fmt.Sprintf(custom, storage, statement)))
-		if (j.Status == state.Finished) != allowed || !allowed && !strings.Contains(j.Error, "authoriz") {
+		if (j.Status == state.Finished) != allowed || (!allowed && !strings.Contains(j.Error, "authoriz")) {
 			t.Errorf("%s: %s %s", statement, j.Status, j.Error)
 		}
 	}

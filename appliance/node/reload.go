@@ -33,7 +33,7 @@ func concerns(key string) bool {
 }
 
 func isLive(key string) bool {
-	return slices.ContainsFunc(live, func(l string) bool { return key == l || strings.HasSuffix(l, ".") && strings.HasPrefix(key, l) })
+	return slices.ContainsFunc(live, func(l string) bool { return key == l || (strings.HasSuffix(l, ".") && strings.HasPrefix(key, l)) })
 }
 
 func settingsOf(c *config.Config) map[string]string {

@@ -218,7 +218,7 @@ func TestReloadShowsARenewedCertificate(t *testing.T) {
 	renewed := writeCertificate(t, dir)
 	done, err := s.Reload(t.Context(), s.load(f))
 	noticed := len(done.Applied) == 0 // the node also looks for new files itself
-	if err != nil || len(done.Restart) != 0 || !noticed && !slices.Equal(done.Applied, []string{"the certificate of seatunnel.seikan.tls"}) {
+	if err != nil || len(done.Restart) != 0 || (!noticed && !slices.Equal(done.Applied, []string{"the certificate of seatunnel.seikan.tls"})) {
 		t.Errorf("%+v, %v", done, err)
 	}
 	if shown().Cmp(renewed) != 0 {

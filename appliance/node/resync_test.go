@@ -106,7 +106,7 @@ func (r *sectionReader) Add(_ context.Context, s plugin.Split) error {
 func (r *sectionReader) Poll(ctx context.Context) (rows.Event, error) {
 	requests, orders := r.requests(), &r.report.Tables[0]
 	switch last := len(requests) - 1; {
-	case r.stubborn || last < 0 && r.report.Handled == 0:
+	case r.stubborn || (last < 0 && r.report.Handled == 0):
 		return rows.Event{}, retry.Permanent(&plugin.TableError{Table: "shop.orders", Err: errors.New("refused for password=hunter2")})
 	case last >= 0 && requests[last].Number > r.report.Handled:
 		q := requests[last]

@@ -236,7 +236,7 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 // storages have messages of their own.
 func notOwn(err error, dir string) error {
 	var at *fs.PathError
-	if !errors.Is(err, fs.ErrPermission) || !errors.As(err, &at) || !below(at.Path, dir) && !below(dir, at.Path) {
+	if !errors.Is(err, fs.ErrPermission) || !errors.As(err, &at) || (!below(at.Path, dir) && !below(dir, at.Path)) {
 		return err
 	}
 	return fmt.Errorf("%w; this process runs as user id %d: make this user the owner of %s (chown -R), or choose another directory (seatunnel.seikan.state-dir, SEIKAN_STATE_DIR)",

@@ -70,7 +70,7 @@ func remoteOf(c *config.Config) Remote {
 // localOnly reports whether an address of the HTTP port may be out of reach for other hosts.
 func localOnly(listen string) bool {
 	addr, err := netip.ParseAddr(listen)
-	return listen == "" || listen == "localhost" || err == nil && addr.IsLoopback()
+	return listen == "" || listen == "localhost" || (err == nil && addr.IsLoopback())
 }
 
 // Storage is the checkpoint storage.

@@ -23,7 +23,7 @@ const renewBefore = 90 * 24 * time.Hour
 
 // OwnCertificate reports whether the HTTP port uses a certificate that setup makes.
 func (a Answers) OwnCertificate() bool {
-	return a.Remote == Login && (a.cert == "" && !a.tls || filepath.Base(a.cert) == CertificateFile)
+	return a.Remote == Login && ((a.cert == "" && !a.tls) || filepath.Base(a.cert) == CertificateFile)
 }
 
 // PlanCertificate returns the changes that give the HTTP port a self-signed certificate for the names of this host. They change
@@ -41,7 +41,7 @@ func PlanCertificate(dir string, names []string, now time.Time, read func(string
 	}
 	if pair, err := tls.X509KeyPair(cert.Before, key.Before); err == nil {
 		missing := slices.ContainsFunc(names, func(n string) bool { return !slices.Contains(certs.Names(pair.Leaf), n) })
-		if !certs.IsSelfSigned(pair.Leaf) || !missing && pair.Leaf.NotAfter.Sub(now) > renewBefore {
+		if !certs.IsSelfSigned(pair.Leaf) || (!missing && pair.Leaf.NotAfter.Sub(now) > renewBefore) {
 			return []Change{cert, key}, nil
 		}
 	}

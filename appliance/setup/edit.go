@@ -109,7 +109,7 @@ func (d *document) set(value any, path ...string) error {
 
 // same reports whether two nodes have the same value.
 func same(a, b *yaml.Node) bool {
-	if a.Kind != b.Kind || a.Kind == yaml.ScalarNode && a.Value != b.Value {
+	if a.Kind != b.Kind || (a.Kind == yaml.ScalarNode && a.Value != b.Value) {
 		return false
 	}
 	return slices.EqualFunc(a.Content, b.Content, same)

@@ -24,7 +24,7 @@ func Address(text string) (*url.URL, error) {
 			text = net.JoinHostPort(strings.Trim(text, "[]"), httpPort)
 		}
 		scheme := "https://"
-		if ip, err := netip.ParseAddr(strings.Trim(host, "[]")); host == "localhost" || err == nil && ip.IsLoopback() {
+		if ip, err := netip.ParseAddr(strings.Trim(host, "[]")); host == "localhost" || (err == nil && ip.IsLoopback()) {
 			scheme = "http://"
 		}
 		text = scheme + text

@@ -52,7 +52,7 @@ func find(line string) (c *command, arg string) {
 			}
 			arg = line[len(name):]
 			takesWord := commands[i].args != "" && !strings.Contains(strings.TrimSpace(arg), " ")
-			if arg == "" || arg[0] == ' ' && (strings.ContainsAny(name[:1], `.\`) || takesWord) {
+			if arg == "" || (arg[0] == ' ' && (strings.ContainsAny(name[:1], `.\`) || takesWord)) {
 				return &commands[i], strings.TrimSpace(arg)
 			}
 		}

@@ -129,7 +129,7 @@ func (s *Schema) used(statement string) map[string]string {
 	out := map[string]string{}
 	for i, w := range all {
 		v := s.view(w)
-		if v == nil || i > 0 && all[i-1] == "." {
+		if v == nil || (i > 0 && all[i-1] == ".") {
 			continue
 		}
 		out[v.Name] = v.Name

@@ -32,5 +32,5 @@ func withoutPastedTabs(terminal io.Reader) (*os.File, error) {
 
 // isPasted reports whether text that a terminal sent at once can hardly have been typed, even if the connection is slow.
 func isPasted(text []byte) bool {
-	return len(text) >= 16 || len(text) > 1 && bytes.ContainsAny(text, "\r\n")
+	return len(text) >= 16 || (len(text) > 1 && bytes.ContainsAny(text, "\r\n"))
 }

@@ -242,7 +242,7 @@ func (c *Cluster) Others(than ...*Node) []*Node {
 // NodeAt returns the node with an address, or nil.
 func (c *Cluster) NodeAt(addr string) *Node {
 	for _, n := range c.Nodes {
-		if addr == n.Addr || len(c.Nodes) == 1 && addr == fmt.Sprint("127.0.0.1:", n.Home.Port) { // a single node binds loopback
+		if addr == n.Addr || (len(c.Nodes) == 1 && addr == fmt.Sprint("127.0.0.1:", n.Home.Port)) { // a single node binds loopback
 			return n
 		}
 	}

@@ -132,7 +132,7 @@ func (c *Cluster) WaitMaster(among ...*Node) (master *Node) {
 				return err
 			}
 			m := c.NodeAt(a.Master)
-			if !slices.Contains(among, m) || master != nil && m != master {
+			if !slices.Contains(among, m) || (master != nil && m != master) {
 				return fmt.Errorf("node %d sees %q as master", n.Index, a.Master)
 			}
 			master = m

@@ -29,7 +29,7 @@ func (s Status) Starts() bool { return strings.HasPrefix(s.Enabled, "enabled") }
 
 // Used reports whether the unit is enabled, running, failed or masked.
 func (s Status) Used() bool {
-	return s.Starts() || s.Load == "masked" || s.Active != "inactive" && s.Active != ""
+	return s.Starts() || s.Load == "masked" || (s.Active != "inactive" && s.Active != "")
 }
 
 // Statuses asks systemd for the packages' units, the configured instances and BackupTimer. It returns nil on a host

@@ -58,7 +58,7 @@ func TestDeltaWithPagesOutOfPlaceIsDamaged(t *testing.T) {
 	} {
 		var out bytes.Buffer
 		err := merge(&out, bytes.NewReader(base), int64(len(base)), newDeltaReader(bytes.NewReader(c.delta), c.size))
-		if (err == nil) != c.good || c.good && int64(out.Len()) != c.size {
+		if (err == nil) != c.good || (c.good && int64(out.Len()) != c.size) {
 			t.Errorf("%s: %v, %d bytes", name, err, out.Len())
 		}
 	}

@@ -95,14 +95,14 @@ func readHeader(r io.Reader) (h Header, sum []byte, err error) {
 	if err := json.Unmarshal(rest[:length], &h); err != nil {
 		return h, nil, fmt.Errorf("%w: its header: %w", ErrDamaged, err)
 	}
-	if h.Bytes < 0 || h.Body < 0 || h.Base == "" && h.Body != h.Bytes {
+	if h.Bytes < 0 || h.Body < 0 || (h.Base == "" && h.Body != h.Bytes) {
 		return h, nil, fmt.Errorf("%w: the sizes in its header are inconsistent", ErrDamaged)
 	}
 	return h, sum, nil
 }
 
 func damaged(what string, err error) error {
-	if errors.Is(err, errShort) || !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
+	if errors.Is(err, errShort) || (!errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF)) {
 		return err // the storage failed; the object may be intact
 	}
 	return fmt.Errorf("%w: %s", ErrDamaged, what)

@@ -93,7 +93,7 @@ func (e *exact) Read(p []byte) (int, error) {
 	n, err := e.r.Read(p)
 	e.left -= int64(n)
 	switch {
-	case e.left < 0 || err == io.EOF && e.left > 0:
+	case e.left < 0 || (err == io.EOF && e.left > 0):
 		e.err = errShort
 		return 0, errShort
 	case err != nil:

@@ -66,7 +66,7 @@ func TestUnusableBackupsAreRefused(t *testing.T) {
 		"no cluster's name": {only, testKey, Selector{Cluster: "../x"}, nil, "not a valid clusterName"},
 	} {
 		_, err := Newest(t.Context(), c.store, c.key, c.want)
-		if err == nil || c.err != nil && !errors.Is(err, c.err) || !strings.Contains(err.Error(), c.says) {
+		if err == nil || (c.err != nil && !errors.Is(err, c.err)) || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -162,7 +162,7 @@ func TestEveryFlippedOrMissingByteIsDetected(t *testing.T) {
 					if target == i.Name {
 						bad2.Size = int64(len(bad))
 					}
-					if err := restore(t.Context(), s, bad2, key, io.Discard); err == nil || !errors.Is(err, ErrDamaged) && !errors.Is(err, ErrNewer) && !errors.Is(err, ErrKey) {
+					if err := restore(t.Context(), s, bad2, key, io.Discard); err == nil || (!errors.Is(err, ErrDamaged) && !errors.Is(err, ErrNewer) && !errors.Is(err, ErrKey)) {
 						t.Fatalf("%s of %s: %v", what, target, err)
 					}
 				}

@@ -126,7 +126,7 @@ func TestBackupTimeoutDependsOnSize(t *testing.T) {
 			w.bytes = make([]byte, size)
 			u := w.uploader(t, slowBlobs{blobs{}, 5*time.Minute + 20*time.Second}, nil)
 			u.Clock = time.Now
-			if _, err := u.Now(t.Context()); (err == nil) != good || !good && !errors.Is(err, errSlow) {
+			if _, err := u.Now(t.Context()); (err == nil) != good || (!good && !errors.Is(err, errSlow)) {
 				t.Errorf("%d bytes: %v", size, err)
 			}
 		})

@@ -185,7 +185,7 @@ func cancelledWrite(t *testing.T, f *fixture) {
 		// After another write, the outcome of the first one is certain.
 		f.done(t, db.S("UPDATE account SET version = version + 1 WHERE id = 'a'"))
 		there := f.number(t, "SELECT count(*) FROM entry WHERE op = ?", op) == 1
-		if res.Outcome == db.Done && !there || res.Outcome == db.Refused && there {
+		if (res.Outcome == db.Done && !there) || (res.Outcome == db.Refused && there) {
 			t.Fatalf("write %s is %v, its row is there: %v", op, res.Outcome, there)
 		}
 	}

@@ -90,7 +90,7 @@ func (g *guard) check(action sqlite.AuthorizerActionCode, first, second, db, wit
 		}
 		why = fmt.Sprintf("The function %s cannot be used here.", second)
 	case sqlite3.SQLITE_PRAGMA:
-		if allowed, withValue := pragmas[strings.ToLower(first)], second != ""; allowed == always || allowed == toRead && !withValue {
+		if allowed, withValue := pragmas[strings.ToLower(first)], second != ""; allowed == always || (allowed == toRead && !withValue) {
 			return sqlite.AuthorizerOK
 		}
 		why = fmt.Sprintf("PRAGMA %s cannot be used here. Those that describe tables can, such as PRAGMA table_info(job_runs).", first)

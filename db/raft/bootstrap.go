@@ -32,7 +32,7 @@ func (n *Node) formCluster(ctx context.Context, path string, settle func(context
 	switch {
 	case err != nil:
 		return err
-	case len(members) > 1 || len(members) == 1 && members[0].ID != n.id:
+	case len(members) > 1 || (len(members) == 1 && members[0].ID != n.id):
 		return errors.New("this node is already in a cluster")
 	case len(members) == 0:
 		if err := n.bootstrap(); err != nil {

@@ -129,7 +129,7 @@ func adjustLevel(level slog.Level, text string) slog.Level {
 	begins := func(b string) bool { return strings.HasPrefix(text, b) }
 	holds := func(s string) bool { return strings.Contains(text, s) }
 	if slices.ContainsFunc(routine, begins) || holds("cannot take snapshot now, wait until") || // it is tried again
-		slices.ContainsFunc(peerErrors, begins) && slices.ContainsFunc(disconnected, holds) {
+		(slices.ContainsFunc(peerErrors, begins) && slices.ContainsFunc(disconnected, holds)) {
 		return min(level, slog.LevelDebug)
 	}
 	return level

@@ -119,7 +119,7 @@ func TestNodesReportsReachableMembers(t *testing.T) {
 	}
 	leader, _ := nodes[1].Leader()
 	for _, p := range peers {
-		if p.Reachable != (p.ID != nodes[2].ID()) || p.Leader != (p.ID == leader) || p.Reachable && p.CommitIndex == 0 {
+		if p.Reachable != (p.ID != nodes[2].ID()) || p.Leader != (p.ID == leader) || (p.Reachable && p.CommitIndex == 0) {
 			t.Errorf("%+v", p)
 		}
 	}

@@ -80,7 +80,7 @@ func TestResultOfChecksEveryAnswer(t *testing.T) {
 		"guard on full disk": {guard, all{bad("database or disk is full")}, db.Unknown, "full"},
 	} {
 		res, err := resultOf(c.statements, c.answers)
-		if res.Outcome != c.want || (err == nil) != (c.want == db.Done) || err != nil && !strings.Contains(err.Error(), c.text) {
+		if res.Outcome != c.want || (err == nil) != (c.want == db.Done) || (err != nil && !strings.Contains(err.Error(), c.text)) {
 			t.Errorf("%s: %v (%v), want %v", name, res.Outcome, err, c.want)
 		}
 	}

@@ -123,7 +123,7 @@ func (j *Jobs) beginCheckpoints(ctx context.Context, requests []Checkpoint) ([]o
 				begun = append(begun, c.row(attempt, string(c.Kind), runID, c.Triggered.UnixMilli(), fmt.Sprint(op, "-", i)))
 			}
 		}
-		if len(begun) == 0 || len(begun) < len(rows) && db.IsWeak(ctx) { // no guard would prove the refusals
+		if len(begun) == 0 || (len(begun) < len(rows) && db.IsWeak(ctx)) { // no guard would prove the refusals
 			return d, err
 		}
 		d.statements = append(begun.guard("CROSS"+joinPipeline+`CROSS JOIN job ON job.id = column1
@@ -191,7 +191,7 @@ func (j *Jobs) completeCheckpoints(ctx context.Context, requests []Checkpoint) (
 				}
 			}
 		}
-		if len(keys) == 0 || len(keys) < len(rows) && db.IsWeak(ctx) { // no guard would prove the refusals
+		if len(keys) == 0 || (len(keys) < len(rows) && db.IsWeak(ctx)) { // no guard would prove the refusals
 			return d, err
 		}
 		d.statements = append(keys.guard(pending+" AND "+newest), completed.in(`UPDATE checkpoint SET status = 'COMPLETED', complete_ms = column4, manifest = column5,

@@ -168,7 +168,7 @@ func story(ctx context.Context, flaky *dbtest.Flaky, store db.Store, seed uint64
 		return fmt.Errorf("%d checkpoints, want %d (%w)", len(points), last, err)
 	}
 	for _, c := range points {
-		if c.Status == CheckpointPending || c.Status == CheckpointCompleted && !c.Acknowledged {
+		if c.Status == CheckpointPending || (c.Status == CheckpointCompleted && !c.Acknowledged) {
 			return fmt.Errorf("a checkpoint of an ended job is %+v", c)
 		}
 	}

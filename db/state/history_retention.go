@@ -58,7 +58,7 @@ type EndedJob struct {
 // deletes it. A failed or stopped job can be restored for a while.
 func (p RetentionPolicy) Retains(e EndedJob, now time.Time) bool {
 	restorable := e.Checkpoint && (e.Status == Failed || e.Status == SavepointDone)
-	return e.Savepoint || restorable && now.Sub(e.Finished) < p.Restorable
+	return e.Savepoint || (restorable && now.Sub(e.Finished) < p.Restorable)
 }
 
 // HistorySize measures the history. It only counts index entries: 100,000 rows take milliseconds.

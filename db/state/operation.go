@@ -51,7 +51,7 @@ func guarded[T any](ctx context.Context, j *Jobs, what, op string, decide func(c
 	return once(ctx, j, what, op, func() (decision[T], error) {
 		if first {
 			first = false
-			if d, err := decide(db.Weak(ctx)); err == nil && len(d.statements) > 0 || j.givesUp(err) {
+			if d, err := decide(db.Weak(ctx)); (err == nil && len(d.statements) > 0) || j.givesUp(err) {
 				return d, err
 			}
 		}

@@ -128,7 +128,7 @@ func (j *Jobs) lastReport(ctx context.Context, jobID string, pipeline int64) (re
 // replace returns the statements that make next the report of the current run, or none if it is that already.
 func (last reportRow) replace(next storedReport) ([]db.Statement, error) {
 	packed, err := packWithin(next, maxReportBytes)
-	if err != nil || last.ofCurrentRun && bytes.Equal(last.packed, packed) {
+	if err != nil || (last.ofCurrentRun && bytes.Equal(last.packed, packed)) {
 		return nil, err
 	}
 	unchanged := db.Guard("coalesce((SELECT change"+newestReport+"), 0) = ?", last.jobID, last.pipeline, last.change)

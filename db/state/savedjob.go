@@ -189,11 +189,11 @@ func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) er
 		if err := edit(s); err != nil || *s == old {
 			return d, err
 		}
-		if s.legacy && (s.Times == "" || s.AfterFailure != "") || s.wouldLoseSettings() {
+		if (s.legacy && (s.Times == "" || s.AfterFailure != "")) || s.wouldLoseSettings() {
 			return d, ErrUpgrading
 		}
 		newTrigger := s.Times != old.Times || s.Zone != old.Zone || s.After != old.After
-		if old.Version == 0 || newTrigger || old.Paused && !s.Paused {
+		if old.Version == 0 || newTrigger || (old.Paused && !s.Paused) {
 			s.Done, s.Skipped = j.now(), 0
 			s.Queued = ""
 		}
@@ -215,7 +215,7 @@ func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) er
 				db.S("INSERT INTO job_version(name, version, job_json, owner, changed_ms) VALUES (?, ?, ?, ?, ?)", name, old.Version, old.Job, old.Owner, ms(old.Changed)))
 		}
 		d.statements = append(d.statements, j.auditOfSaved(ctx, *s, ScheduleSaved, JobSaved)...)
-		if s.Group != old.Group || old.Version == 0 && s.Group != "" {
+		if s.Group != old.Group || (old.Version == 0 && s.Group != "") {
 			d.statements = append(d.statements, j.regroupJob(ctx, name, s.Group)...)
 		}
 		if s.Job == old.Job && s.Change == old.Change {

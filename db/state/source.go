@@ -19,7 +19,7 @@ const maxSource = 256 << 10
 // SourceOf returns the file of a job's newest run as its author wrote it, or ErrNotFound.
 func (j *Jobs) SourceOf(ctx context.Context, jobID string) (Source, error) {
 	rows, err := j.query(ctx, "SELECT text, format FROM job_source WHERE job_id = ?", jobID)
-	if errors.Is(err, ErrUpgrading) || err == nil && len(rows) == 0 {
+	if errors.Is(err, ErrUpgrading) || (err == nil && len(rows) == 0) {
 		return Source{}, ErrNotFound
 	}
 	if err != nil {

@@ -216,7 +216,7 @@ func (j *Jobs) tableChange(jobID string, old, t Table) []db.Statement {
 // tableTransition reports whether a table is being resynced after a change from old to t, and the kind of the change's event, if it has one.
 func tableTransition(old, t Table) (resyncing bool, kind string) {
 	copies := func(s TableState) bool { return s == TableWaiting || s == TableCopying }
-	resyncing = copies(t.State) && (old.resyncing || old.State != "" && !copies(old.State))
+	resyncing = copies(t.State) && (old.resyncing || (old.State != "" && !copies(old.State)))
 	hasNewParts := t.Reason != old.Reason && t.ReasonParts.In(t.Reason).IsAboutRows() // the Redactor needs their event
 	switch {
 	case resyncing && !old.resyncing:

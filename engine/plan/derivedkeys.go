@@ -113,7 +113,7 @@ func mergedKey(a, b plugin.Key) plugin.Key {
 
 // keysAfter returns the key of each table that a transform makes of one with the key in.
 func (b *builder) keysAfter(node *TransformNode, table TransformTable, in plugin.Key) ([]plugin.Key, error) {
-	if table.Options == nil || in.Columns != nil && table.identifies(in.Columns) {
+	if table.Options == nil || (in.Columns != nil && table.identifies(in.Columns)) {
 		return []plugin.Key{in}, nil
 	}
 	keyed := table // what the transform returns if in is the primary key

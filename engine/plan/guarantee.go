@@ -123,7 +123,7 @@ func (b *builder) checkGuarantees(plan *Plan) {
 // requiresExactlyOnce reports whether it is a problem if rows do not reach the sink exactly once. A sink that merely
 // stages its rows by default accepts that.
 func (s *SinkNode) requiresExactlyOnce() bool {
-	return s.Guarantee == plugin.Ledger || s.Guarantee == plugin.TwoPhaseCommit && s.exactlyOnceGiven()
+	return s.Guarantee == plugin.Ledger || (s.Guarantee == plugin.TwoPhaseCommit && s.exactlyOnceGiven())
 }
 
 // exactlyOnceGiven reports whether the job file turns the sink's exactly-once option on.

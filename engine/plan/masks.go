@@ -170,7 +170,7 @@ func hide(all []*content) {
 
 // leaks is reveals without what is only suspected, for a warning.
 func (c *content) leaks() bool {
-	return c.masked || !c.guessed && slices.ContainsFunc(c.from, (*content).leaks)
+	return c.masked || (!c.guessed && slices.ContainsFunc(c.from, (*content).leaks))
 }
 
 func everyColumn(s *record.Schema) []int {

@@ -96,7 +96,7 @@ func TestAJobMustNotReplaceTheTableItReads(t *testing.T) {
 		`LocalFile { path = "%s/out", data_save_mode = DROP_DATA }`:                                                             false,
 	} {
 		err := build(t, fmt.Sprintf("env { job.mode = BATCH }\nsource { Jdbc { url = \"jdbc:sqlite:%s/data/s.db\", query = \"select id from trees\" } }\nsink { "+sink+" }", dir, dir))
-		if got := err != nil && strings.Contains(err.Error(), "reads table tree of"); got != refused || !refused && err != nil {
+		if got := err != nil && strings.Contains(err.Error(), "reads table tree of"); got != refused || (!refused && err != nil) {
 			t.Errorf("%s: %v", sink, err)
 		}
 	}

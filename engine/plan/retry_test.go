@@ -30,7 +30,7 @@ func TestAServerThatIsAwayIsTriedAgain(t *testing.T) {
 		err := build(t, `env { job.mode = BATCH }
 source { Jdbc { url = "jdbc:postgresql://`+l.Addr().String()+`/x", user = u, password = p, `+options+` } }
 sink { Console {} }`)
-		if err == nil || retry.IsPermanent(err) != permanent || !permanent && !strings.Contains(err.Error(), "2:10: source(Jdbc): connecting to") {
+		if err == nil || retry.IsPermanent(err) != permanent || (!permanent && !strings.Contains(err.Error(), "2:10: source(Jdbc): connecting to")) {
 			t.Errorf("%s: permanent %v, %v", options, retry.IsPermanent(err), err)
 		}
 	}

@@ -138,7 +138,7 @@ func (r *schemaReviewer) review(pipeline int, source *SourceNode) *SchemaReview 
 		}
 		old := before.Tables[name]
 		isKnown := old != nil && len(schemadiff.Between(old, t))+len(schemadiff.Between(t, old)) == 0
-		if !isKnown && (d == nil || d.Applied != nil && !before.Partial) {
+		if !isKnown && (d == nil || (d.Applied != nil && !before.Partial)) {
 			next[name] = t
 		}
 	}
@@ -265,7 +265,7 @@ func repeatableTables(v change.Version) map[string]bool {
 	out := map[string]bool{}
 	for _, t := range v.Tables {
 		appends := slices.ContainsFunc(t.Routes, func(r change.Route) bool { return !r.Overwrites })
-		out[t.Name] = !t.KeepsState || t.Rereads && !appends
+		out[t.Name] = !t.KeepsState || (t.Rereads && !appends)
 	}
 	return out
 }

@@ -21,7 +21,7 @@ func (p *Pipeline) sinkKey(n *node, inputs []int, table string, onlyTable bool) 
 
 // unites reports whether a node or one before it has several inputs, which may belong to other pipelines.
 func (n *node) unites() bool {
-	return len(n.parents) > 1 || len(n.parents) == 1 && n.parents[0].unites()
+	return len(n.parents) > 1 || (len(n.parents) == 1 && n.parents[0].unites())
 }
 
 // blockTargets tells which tables of a sink block name the same target.

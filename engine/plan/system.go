@@ -29,7 +29,7 @@ func (n *node) onlyPicks() bool {
 // transforms may also pick columns; other jobs have always read their tables with the usual types then.
 func (n *node) consumers(native bool) (out []*node) {
 	for _, child := range n.children {
-		if child.keepsRows() || native && child.kind == "transform" && child.onlyPicks() {
+		if child.keepsRows() || (native && child.kind == "transform" && child.onlyPicks()) {
 			out = append(out, child.consumers(native)...)
 		} else {
 			out = append(out, child)

@@ -134,7 +134,7 @@ func TestParseType(t *testing.T) {
 		if err != nil || got.String() != want {
 			t.Errorf("%q is %s (%v), want %s", text, got, err, want)
 		}
-		if back, err := FromArrow(got.Arrow()); err != nil || !back.Equal(got) && got.Kind != Null {
+		if back, err := FromArrow(got.Arrow()); err != nil || (!back.Equal(got) && got.Kind != Null) {
 			t.Errorf("%s comes back from Arrow as %s (%v)", got, back, err)
 		}
 	}

@@ -88,7 +88,7 @@ func termsIn(name, dir string) (terms, error) {
 	var ids []string
 	for _, e := range entries {
 		isLicense := licenseFile.MatchString(e.Name())
-		if e.IsDir() || !isLicense && !noticeFile.MatchString(e.Name()) {
+		if e.IsDir() || (!isLicense && !noticeFile.MatchString(e.Name())) {
 			continue
 		}
 		text, err := os.ReadFile(filepath.Join(dir, e.Name()))

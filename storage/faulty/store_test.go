@@ -90,7 +90,7 @@ func TestObjectsAreAtomicDespiteFaults(t *testing.T) {
 				b, rerr := io.ReadAll(r)
 				got, err = string(b), errors.Join(rerr, r.Close())
 			}
-			if err != nil && !errors.Is(err, storage.ErrNotExist) || !contents[got] {
+			if (err != nil && !errors.Is(err, storage.ErrNotExist)) || !contents[got] {
 				t.Errorf("seed %d: %s holds %.20q (%v)", seed, name, got, err)
 			}
 		}

@@ -81,12 +81,12 @@ func (s *Store) claim(ctx context.Context, dir, claim, name string) error {
 	for wait := 10 * time.Millisecond; ; wait = min(2*wait, time.Second) {
 		err := s.rename(ctx, dir, claim)
 		var refused hdfs.Error
-		if err == nil || !errors.As(err, &refused) && !errors.Is(err, os.ErrExist) {
+		if err == nil || (!errors.As(err, &refused) && !errors.Is(err, os.ErrExist)) {
 			return err
 		}
 		held, lerr := s.readDir(ctx, claim)
 		switch {
-		case notExist(lerr) || lerr == nil && len(held) == 0:
+		case notExist(lerr) || (lerr == nil && len(held) == 0):
 			continue // it was released meanwhile
 		case lerr != nil:
 			return errors.Join(err, lerr)

@@ -32,7 +32,7 @@ func (e refusal) Error() string {
 // its parent is an object.
 func notExist(err error) bool {
 	var e hdfs.Error
-	return errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) || errors.As(err, &e) && strings.HasSuffix(e.Exception(), ".ParentNotDirectoryException")
+	return errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) || (errors.As(err, &e) && strings.HasSuffix(e.Exception(), ".ParentNotDirectoryException"))
 }
 
 // fail wraps an error with the operation and a hint. nil stays nil.
@@ -68,7 +68,7 @@ func (s *Store) fail(ctx context.Context, op, name string, err error) error {
 		e.Err = storage.ErrNotExist
 	case op == "create" && errors.Is(err, os.ErrExist):
 		e.Err = storage.ErrExist
-	case errors.Is(err, os.ErrPermission) || remote != nil && strings.HasSuffix(remote.Exception(), ".AccessControlException"):
+	case errors.Is(err, os.ErrPermission) || (remote != nil && strings.HasSuffix(remote.Exception(), ".AccessControlException")):
 		e.Hint = fmt.Sprintf("let the user %s read and write %s, or change namespace or %s", s.who(), s.c.Root, s.whoKey())
 	case remote != nil:
 		e.Hint = remoteHint(remote)

@@ -146,7 +146,7 @@ func (s *Store) stat(ctx context.Context, name string) (os.FileInfo, error) {
 // notAFolder returns ENOTDIR if dir, or a directory above it, is a file. HDFS may report that as a
 // missing permission, and the client as an untyped error.
 func (s *Store) notAFolder(ctx context.Context, dir string, err error) error {
-	if err == nil || notExist(err) || !errors.Is(err, os.ErrPermission) && !strings.Contains(err.Error(), "not a directory") {
+	if err == nil || notExist(err) || (!errors.Is(err, os.ErrPermission) && !strings.Contains(err.Error(), "not a directory")) {
 		return err
 	}
 	for ; dir != "."; dir = path.Dir(dir) {

@@ -24,7 +24,7 @@ func (s *Store) fail(op, name string, err error) error {
 		e.Hint = "mount or create it; it is used as soon as it exists"
 	case errors.Is(err, errOtherFolder):
 		e.Hint = "check that its file system is mounted; the directory is used as soon as it is back"
-	case errors.Is(err, syscall.EISDIR) || writing && errors.Is(err, syscall.ENOTDIR):
+	case errors.Is(err, syscall.EISDIR) || (writing && errors.Is(err, syscall.ENOTDIR)):
 		e.Hint = "a file and a directory cannot have the same name; choose another name"
 	case notExist(err) && !writing && op != "open":
 		e.Err = storage.ErrNotExist

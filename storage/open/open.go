@@ -174,7 +174,7 @@ func choose(outside string, given map[string]string, v *storage.Values) string {
 	kind := strings.ToLower(v.String(keyType))
 	scheme, _, hasScheme := strings.Cut(strings.ToLower(strings.TrimSpace(given[keyFS])), ":")
 	switch {
-	case outside == "localfile" || outside == "local" && kind == "" && !hasScheme:
+	case outside == "localfile" || (outside == "local" && kind == "" && !hasScheme):
 		return Local
 	case kind == "":
 		kind = outside

@@ -135,7 +135,7 @@ func TestEveryKeyIsDocumented(t *testing.T) {
 				}
 				seen[name] = true
 			}
-			if k.Doc+k.NoEffect == "" || k.Required && k.Default != "" {
+			if k.Doc+k.NoEffect == "" || (k.Required && k.Default != "") {
 				t.Errorf("%s: %s has no description, or is required and has a default", kind, k.Name)
 			}
 			if secret := strings.Contains(strings.ToLower(k.Name), "secret") || k.Name == "swift.key"; secret && !k.Sensitive && k.Name != "fs.s3a.encryption.key" {
@@ -231,7 +231,7 @@ func TestProbeWaitsForDelayedListing(t *testing.T) {
 		}
 		for left, good := range map[int]bool{3: true, 1000: false} {
 			_, err := Probe(t.Context(), lagging{s, &left})
-			if good != (err == nil) || !good && (!errors.Is(err, ErrProbe) || !IsTransient(err)) {
+			if good != (err == nil) || (!good && (!errors.Is(err, ErrProbe) || !IsTransient(err))) {
 				t.Errorf("error is %v", err)
 			}
 		}

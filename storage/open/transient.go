@@ -34,7 +34,7 @@ func IsTransient(err error) bool {
 	text := err.Error()
 	switch status := statusOf(err); {
 	case status != 0:
-		return status >= 500 && status != http.StatusNotImplemented || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout
+		return (status >= 500 && status != http.StatusNotImplemented) || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout
 	case errors.As(err, &dns):
 		return !dns.IsNotFound
 	case strings.Contains(text, "no such host"), strings.Contains(text, "x509: "), strings.Contains(text, "tls: "), strings.Contains(text, "server gave HTTP response"):

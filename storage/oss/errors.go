@@ -62,7 +62,7 @@ func (s *Store) fail(ctx context.Context, op, name string, err error) error {
 	if r.Code == "FileAlreadyExists" {
 		e.Err, e.Hint = storage.ErrExist, ""
 	}
-	if !writing && (r.Code == "NoSuchKey" || r.StatusCode == http.StatusNotFound && r.Code != "NoSuchBucket") {
+	if !writing && (r.Code == "NoSuchKey" || (r.StatusCode == http.StatusNotFound && r.Code != "NoSuchBucket")) {
 		e.Err, e.Hint = storage.ErrNotExist, ""
 	}
 	return e

@@ -117,7 +117,7 @@ func (s *Store) List(ctx context.Context, prefix, after string, limit int) (stor
 	if limit <= 0 {
 		limit = 1000
 	}
-	if transfer.ImpossiblePrefix(prefix) || after > prefix && !strings.HasPrefix(after, prefix) {
+	if transfer.ImpossiblePrefix(prefix) || (after > prefix && !strings.HasPrefix(after, prefix)) {
 		return storage.Page{}, s.fail(ctx, "list", prefix, ctx.Err())
 	}
 	rctx, cancel := context.WithTimeout(ctx, transfer.RequestTimeout)

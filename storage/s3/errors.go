@@ -77,7 +77,7 @@ func (s *Store) fail(ctx context.Context, op, name string, err error) error {
 	}
 	e.Hint = s.hint(code, status, err)
 	e.Denied = code == "AccessDenied" || code == "Forbidden"
-	if !writing && (code == "NoSuchKey" || status == http.StatusNotFound && code != "NoSuchBucket") {
+	if !writing && (code == "NoSuchKey" || (status == http.StatusNotFound && code != "NoSuchBucket")) {
 		e.Err, e.Hint = storage.ErrNotExist, ""
 	}
 	return e

@@ -19,7 +19,7 @@ func (s *Store) List(ctx context.Context, prefix, after string, limit int) (stor
 		limit = 1000
 	}
 	asked := transfer.FolderOfDots(prefix) // some stores reject a prefix that ends with dots
-	if transfer.ImpossiblePrefix(prefix) || after > asked && !strings.HasPrefix(after, asked) {
+	if transfer.ImpossiblePrefix(prefix) || (after > asked && !strings.HasPrefix(after, asked)) {
 		return storage.Page{}, s.fail(ctx, "list", prefix, ctx.Err())
 	}
 	rctx, cancel := context.WithTimeout(ctx, transfer.RequestTimeout)

@@ -53,7 +53,7 @@ func LostResponses(t *testing.T, server string, last func(*http.Request) bool, o
 				s := open(t, proxy.URL)
 				content := strings.Repeat("x", c.bytes)
 				info, err := write(t, s, content)
-				if err == nil && info.Size != int64(c.bytes) || err != nil && !c.all {
+				if (err == nil && info.Size != int64(c.bytes)) || (err != nil && !c.all) {
 					t.Errorf("%+v, error %v", info, err)
 				}
 				if !lost.Load() {
@@ -74,7 +74,7 @@ func LostResponses(t *testing.T, server string, last func(*http.Request) bool, o
 // of S3.
 func EndsUpload(r *http.Request) bool {
 	inParts := r.URL.Query().Has("uploadId")
-	return r.Method == http.MethodPut && !inParts || r.Method == http.MethodPost && inParts
+	return (r.Method == http.MethodPut && !inParts) || (r.Method == http.MethodPost && inParts)
 }
 
 // WrongResponses reads from servers that always return the whole object, or no Content-Length. The

@@ -67,7 +67,7 @@ func oldOrNew(t *testing.T, s storage.Store) {
 				default:
 				}
 				got, err := read(t.Context(), s, "x", 0, -1)
-				if err != nil || got != versions[0] && got != versions[1] {
+				if err != nil || (got != versions[0] && got != versions[1]) {
 					t.Errorf("a reader saw %d bytes (%v), neither the old nor the new object", len(got), err)
 					return
 				}

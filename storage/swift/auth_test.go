@@ -56,9 +56,9 @@ func (k *keystone) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case "/v2.0/tokens":
 		ok = a.PasswordCredentials.Username == "tester" && a.PasswordCredentials.Password == "pass" && a.TenantName == "parts"
 	case "/v3/auth/tokens":
-		ok = id.Password.User.Name == "tester" && id.Password.User.Password == "pass" && id.Password.User.Domain.Name == "Work" &&
-			a.Scope.Project.Name == "parts" && a.Scope.Project.Domain.Name == "Home" ||
-			id.ApplicationCredential.ID == "app" && id.ApplicationCredential.Secret == "pass"
+		ok = (id.Password.User.Name == "tester" && id.Password.User.Password == "pass" && id.Password.User.Domain.Name == "Work" &&
+			a.Scope.Project.Name == "parts" && a.Scope.Project.Domain.Name == "Home") ||
+			(id.ApplicationCredential.ID == "app" && id.ApplicationCredential.Secret == "pass")
 	}
 	if !ok {
 		http.Error(w, "no", http.StatusUnauthorized)

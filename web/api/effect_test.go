@@ -117,7 +117,7 @@ func TestAStoppedJobIsRestoredUnlessOthersChangedIt(t *testing.T) {
 		{state.Running, 3, false, "somebody else"},
 	} {
 		stopped, err := stoppedFor(before, state.Job{RunNo: c.run, Status: c.status})
-		if stopped != c.stopped || (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+		if stopped != c.stopped || (err == nil) != (c.want == "") || (err != nil && !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("%s, run %d: %v, %v", c.status, c.run, stopped, err)
 		}
 	}

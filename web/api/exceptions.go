@@ -106,7 +106,7 @@ func (a *API) exceptions(c *Call) error {
 		return cmp.Or(cmp.Compare(b.LastMS, a.LastMS), strings.Compare(a.Fingerprint, b.Fingerprint))
 	})
 	for i := range out.Exceptions { // the newest one is why a job failed; it went on after all others
-		out.Exceptions[i].Resolved = i > 0 || e.job.State != JobFailed && e.job.State != JobWaiting
+		out.Exceptions[i].Resolved = i > 0 || (e.job.State != JobFailed && e.job.State != JobWaiting)
 	}
 	return c.answer(out)
 }

@@ -68,7 +68,7 @@ func topicOf(name string) (*topic, error) {
 	kind, id, hasID := strings.Cut(what, ":")
 	t.of = map[string]*Operation{"overview": &GetOverview, "jobs": &ListJobs, "nodes": &ListNodes, "job": &GetJob, "graph": &GetGraph, "logs": &GetJobLogs}[kind]
 	t.job = id
-	if needsID := kind == "job" || kind == "graph" || kind == "logs"; t.of == nil || needsID != hasID || needsID && !isJobID(id) {
+	if needsID := kind == "job" || kind == "graph" || kind == "logs"; t.of == nil || needsID != hasID || (needsID && !isJobID(id)) {
 		return nil, badParameter("Unknown topic %q: expected overview, jobs, nodes, job:ID, graph:ID or logs:ID.", clip(name))
 	}
 	query, err := url.ParseQuery(args)

@@ -94,7 +94,7 @@ func (a *API) job(c *Call) error {
 	}
 	for _, p := range pipelines {
 		out.RestartCount += int(p.Restores)
-		out.Permanent = out.Permanent || p.Permanent && e.row.Status.Ended()
+		out.Permanent = out.Permanent || (p.Permanent && e.row.Status.Ended())
 	}
 	if err := a.countRetriesOf(c.ctx(), &out.Job); err != nil {
 		return err

@@ -255,7 +255,7 @@ func mergeLogs(parts []LogPart, s LogSearch) Logs {
 				end = p.Begin
 			}
 		}
-		first = first && (p.Silent || p.First && begin == p.Begin)
+		first = first && (p.Silent || (p.First && begin == p.Begin))
 		out.More = out.More || p.More
 		next.From[p.NodeID], previous.From[p.NodeID] = end, begin
 	}

@@ -62,7 +62,7 @@ func TestLogsOfAllNodesAreMergedByTime(t *testing.T) {
 				} else {
 					got = append(got, page...)
 				}
-				if back && next == "" || !back && !l.More {
+				if (back && next == "") || (!back && !l.More) {
 					break
 				}
 				var at logPlace

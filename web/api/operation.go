@@ -53,7 +53,7 @@ func (c *Call) answer(v any) error {
 
 // withholdsValues reports whether the reader lacks the role that may see the values of rows.
 func (c *Call) withholdsValues() bool {
-	return c.withholds || c.User != nil && !c.User.Role.Includes(auth.Operator)
+	return c.withholds || (c.User != nil && !c.User.Role.Includes(auth.Operator))
 }
 
 const (

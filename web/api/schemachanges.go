@@ -63,7 +63,7 @@ func (a *API) decideSchemaChanges(c *Call) error {
 	if err := c.strictBody(&q); err != nil {
 		return err
 	}
-	if len(q.Changes) == 0 || q.Decision != schemachange.Ignored && !q.Decision.Approves() {
+	if len(q.Changes) == 0 || (q.Decision != schemachange.Ignored && !q.Decision.Approves()) {
 		return badParameter("Name the changes, and choose approve, approve_drop or ignore.")
 	}
 	decided, err := a.b.Jobs().DecideSchemaChanges(c.ctx(), c.Param("job"), q.Changes, q.Decision)

@@ -52,7 +52,7 @@ func searchAll(q string, all []listed, nodes []Node) []Found {
 	for i := range all {
 		j := &all[i]
 		name := strings.ToLower(j.JobName)
-		if strings.Contains(name, q) && !names[name] || strings.HasPrefix(j.JobID, q) {
+		if (strings.Contains(name, q) && !names[name]) || strings.HasPrefix(j.JobID, q) {
 			names[name] = true // of several runs, the newest
 			r := min(rank(name), rank(j.JobID))
 			jobs[r] = append(jobs[r], Found{Kind: "job", ID: j.JobID, Title: j.JobName, State: string(j.State)})

@@ -123,7 +123,7 @@ func summarize(f summaryFacts) (out []*JobSummary) {
 
 // addRun adds a run that is older than those before.
 func (s *JobSummary) addRun(r *listed) {
-	if s.Last == nil || s.Last.FinishedMS != nil && r.FinishedMS == nil {
+	if s.Last == nil || (s.Last.FinishedMS != nil && r.FinishedMS == nil) {
 		s.Last = &r.Job
 		s.text += "\n" + r.text
 	}
@@ -157,7 +157,7 @@ func (s *JobSummary) in(group string) bool {
 // failed reports whether the last start or run of a job that is not paused has failed.
 func (s *JobSummary) failed() bool {
 	startFailed := s.Saved != nil && s.Saved.Problem != ""
-	return !s.in("paused") && (startFailed || s.Last != nil && s.Last.State == JobFailed)
+	return !s.in("paused") && (startFailed || (s.Last != nil && s.Last.State == JobFailed))
 }
 
 // hindered reports whether the run of a job that is not paused waits, falls behind or misses tables.

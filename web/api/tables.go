@@ -34,7 +34,7 @@ func (a *API) jobTables(c *Call) error {
 	}
 	q := strings.ToLower(c.QueryParam("q"))
 	all = slices.DeleteFunc(all, func(t TableStats) bool {
-		return !strings.Contains(strings.ToLower(t.Table+"\n"+t.Source+"\n"+strings.Join(t.Targets, "\n")), q) || only != "" && t.State != string(only)
+		return !strings.Contains(strings.ToLower(t.Table+"\n"+t.Source+"\n"+strings.Join(t.Targets, "\n")), q) || (only != "" && t.State != string(only))
 	})
 	place := func(t TableStats) rowCursor {
 		if urgency := slices.Index([]string{"waiting", "copying", "out_of_sync", "failed"}, t.State); urgency >= 0 {

@@ -164,7 +164,7 @@ func TestHiddenSecretsStayWithTheirSystem(t *testing.T) {
 			t.Errorf("%s of the same system: %d %s", c.name, status, answer)
 		}
 		status, answer = ask(t, b, c.o, c.body(JobFile{Format: "hocon", BasedOn: "7", Text: text("other.db", job.Masked)}))
-		wrong := status == 422 && strings.HasPrefix(answer, "Line 5: ") || c.name == "check" && strings.Contains(answer, `"line":5,`)
+		wrong := (status == 422 && strings.HasPrefix(answer, "Line 5: ")) || (c.name == "check" && strings.Contains(answer, `"line":5,`))
 		if !wrong || !strings.Contains(strings.ReplaceAll(answer, `\"`, `"`), strings.ReplaceAll(why, `\"`, `"`)) {
 			t.Errorf("%s of another system: %d %s", c.name, status, answer)
 		}

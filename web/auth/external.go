@@ -103,7 +103,7 @@ func roleOf(roles map[string][]string, kind string, groups []string) Role {
 	for _, role := range slices.Backward(Roles) {
 		for _, mapped := range roles[string(role)] {
 			matches := func(group string) bool {
-				return group == mapped || kind == sso.KindLDAP && strings.EqualFold(group, mapped)
+				return group == mapped || (kind == sso.KindLDAP && strings.EqualFold(group, mapped))
 			}
 			if slices.ContainsFunc(groups, matches) {
 				return role

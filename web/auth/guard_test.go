@@ -96,7 +96,7 @@ func TestCertificateIsAskedOfCallersWithoutLogin(t *testing.T) {
 		}
 		w := httptest.NewRecorder()
 		g.Wrap(http.NotFoundHandler()).ServeHTTP(w, r)
-		if got := w.Code == http.StatusNotFound; got != c.want || !got && !strings.Contains(w.Body.String(), "client certificate") {
+		if got := w.Code == http.StatusNotFound; got != c.want || (!got && !strings.Contains(w.Body.String(), "client certificate")) {
 			t.Errorf("%s: %d %s", c.name, w.Code, w.Body)
 		}
 	}

@@ -59,7 +59,7 @@ func (a *Accounts) Invited(ctx context.Context, token string) (u state.User, exp
 	u, err = a.Jobs.User(ctx, string(name))
 	isSigned := func(key []byte) bool { return hmac.Equal([]byte(token), []byte(inviteToken(key, u, expires))) }
 	valid := u.Provider == "" && a.anyKey(isSigned) && a.Clock().Before(expires)
-	if errors.Is(err, state.ErrNotFound) || err == nil && !valid {
+	if errors.Is(err, state.ErrNotFound) || (err == nil && !valid) {
 		err = ErrLink
 	}
 	return u, expires, err

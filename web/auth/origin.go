@@ -9,7 +9,7 @@ import (
 // FromThisHost reports whether the connection of a request comes from this host. Behind it may be a proxy.
 func FromThisHost(r *http.Request) bool {
 	from := connectedFrom(r)
-	return from.IsLoopback() || from.IsValid() && from == localAddr(r)
+	return from.IsLoopback() || (from.IsValid() && from == localAddr(r))
 }
 
 // FromMember reports whether the connection of a request comes from a member of the cluster.

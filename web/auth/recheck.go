@@ -44,7 +44,7 @@ func (a *Accounts) recheckDue(ctx context.Context) error {
 		}
 		kind := a.external.kindOf(id)
 		cannotAsk := kind == sso.KindOIDC && id.Refresh == ""
-		if kind == "" || a.leased(id) || cannotAsk && a.confirmed(id) {
+		if kind == "" || a.leased(id) || (cannotAsk && a.confirmed(id)) {
 			continue
 		}
 		if err := a.recheck(ctx, id); err != nil && !errors.Is(err, ErrProviderDown) {

@@ -68,7 +68,7 @@ func Search(question string, limit int) []Match {
 				if t+a+x > 0 {
 					m.words++
 				}
-				own = own || t+x > 0 || i == 0 && a > 0
+				own = own || t+x > 0 || (i == 0 && a > 0)
 				m.score += t + a + x
 				titled += min(t, 1)
 			}

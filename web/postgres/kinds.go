@@ -77,7 +77,7 @@ func guess(rows [][]any, column int) kind {
 		switch {
 		case seen == "" || seen == now:
 			seen = now
-		case seen == "int8" && now == "float8" || seen == "float8" && now == "int8":
+		case (seen == "int8" && now == "float8") || (seen == "float8" && now == "int8"):
 			seen = "float8"
 		default:
 			return kinds["text"]

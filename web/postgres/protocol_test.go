@@ -98,7 +98,7 @@ func TestErrorsHaveCodesAndPositionsAndLeaveTheConnectionUsable(t *testing.T) {
 				_, err = c.Exec(t.Context(), query)
 			}
 			var e *pgconn.PgError
-			if !errors.As(err, &e) || e.Code != want.code || want.position > 0 && e.Position != want.position {
+			if !errors.As(err, &e) || e.Code != want.code || (want.position > 0 && e.Position != want.position) {
 				t.Errorf("%s: %v at %v, want %v", query, err, e, want)
 			}
 		}
@@ -121,7 +121,7 @@ func TestTransactionsFailAsAWhole(t *testing.T) {
 		{"COMMIT", "ROLLBACK", "", 'I'}, {"SELECT 1", "SELECT 1", "", 'I'},
 	} {
 		tag, err := c.Exec(t.Context(), step.query)
-		if tag.String() != step.tag || step.code != "" && code(err) != step.code || step.code == "" && err != nil || c.PgConn().TxStatus() != step.status {
+		if tag.String() != step.tag || (step.code != "" && code(err) != step.code) || (step.code == "" && err != nil) || c.PgConn().TxStatus() != step.status {
 			t.Fatalf("%s: %q, %v, status %c", step.query, tag, err, c.PgConn().TxStatus())
 		}
 	}
@@ -311,7 +311,7 @@ func TestNewerVersionsOfTheProtocolAreNegotiated(t *testing.T) {
 		go func() { _, _ = client.Write(start) }()
 		m, err := pgproto3.NewFrontend(client, client).Receive()
 		n, negotiated := m.(*pgproto3.NegotiateProtocolVersion)
-		if err != nil || negotiated != (want != 0) || negotiated && n.NewestMinorProtocol != want {
+		if err != nil || negotiated != (want != 0) || (negotiated && n.NewestMinorProtocol != want) {
 			t.Errorf("%x: %+v, %v", wanted, m, err)
 		}
 		_ = client.Close()

@@ -161,7 +161,7 @@ func addresses(conn net.Conn) (peer string, here bool) {
 	}
 	ip := from.Addr().Unmap().WithZone("")
 	to, err := netip.ParseAddrPort(conn.LocalAddr().String())
-	return ip.String(), ip.IsLoopback() || err == nil && ip == to.Addr().Unmap().WithZone("")
+	return ip.String(), ip.IsLoopback() || (err == nil && ip == to.Addr().Unmap().WithZone(""))
 }
 
 // login asks for the token and greets the client.

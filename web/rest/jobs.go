@@ -174,7 +174,7 @@ func (a *API) pageOf(c *Call) (limit int, after state.Job, err error) {
 			return 0, after, err
 		}
 		after, err = a.b.Jobs().Job(c.ctx(), id)
-		if errors.Is(err, state.ErrNotFound) || err == nil && !after.Status.Ended() {
+		if errors.Is(err, state.ErrNotFound) || (err == nil && !after.Status.Ended()) {
 			return 0, after, bad("after: no ended job %s", id)
 		}
 		if err != nil {

@@ -86,7 +86,7 @@ func (a *API) Realtime(c *Call) error {
 		window = time.Duration(min(max(ms, 0), realtimeWindowMax.Milliseconds())) * time.Millisecond
 	}
 	j, err := a.b.Jobs().Job(c.ctx(), id)
-	if errors.Is(err, state.ErrNotFound) || err == nil && j.Status.Ended() {
+	if errors.Is(err, state.ErrNotFound) || (err == nil && j.Status.Ended()) {
 		return c.json(struct{}{})
 	}
 	if err != nil {

@@ -26,7 +26,7 @@ func TestLongParsesLikeJava(t *testing.T) {
 	for text, want := range map[string]string{"5": "5", "+5": "5", "-5": "-5", "007": "7", "9223372036854775807": "9223372036854775807",
 		"9223372036854775808": "", "": "", " 5": "", "0x5": "", "1_000": "", "5.0": "", "１": ""} {
 		got, err := jobID(text)
-		if (err == nil) != (want != "") || err == nil && got != want {
+		if (err == nil) != (want != "") || (err == nil && got != want) {
 			t.Errorf("%q is %s (%v)", text, got, err)
 		}
 	}

@@ -63,7 +63,7 @@ func toward(others, own []netip.Addr, source func(to netip.Addr) netip.Addr) []n
 
 func loopbackName(host string) bool {
 	a, err := netip.ParseAddr(host)
-	return strings.EqualFold(host, "localhost") || err == nil && a.Unmap().IsLoopback()
+	return strings.EqualFold(host, "localhost") || (err == nil && a.Unmap().IsLoopback())
 }
 
 // split splits an entry of a member list into host and port. port is the default.

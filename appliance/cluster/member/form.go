@@ -349,7 +349,7 @@ func missing(list []Entry) (out []string, rejected bool, text string) {
 		}
 		four := unanswered(e, netip.Addr.Is4)
 		six := unanswered(e, netip.Addr.Is6)
-		if four != nil && len(four) == 0 || six != nil && len(six) == 0 {
+		if (four != nil && len(four) == 0) || (six != nil && len(six) == 0) {
 			continue
 		}
 		for _, p := range append(four, six...) {

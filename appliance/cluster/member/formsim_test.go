@@ -102,14 +102,14 @@ func (w *world) act(m *machine) string {
 	d := m.pending
 	m.pending = nil
 	if w.mutant != mutantLookedBefore || d.Do != Bootstrap {
-		m.announced = d.Do == Announce || d.Do == Bootstrap && w.mutant != mutantUnannounced
+		m.announced = d.Do == Announce || (d.Do == Bootstrap && w.mutant != mutantUnannounced)
 	}
 	switch d.Do {
 	case Announce:
 		return "says that it will form a cluster"
 	case Bootstrap:
 		w.check(m)
-		m.forming = &founding{by: slices.Index(w.nodes, m), without: m.withoutSome() || told(m.facts.Self) && len(m.list) < len(w.nodes)}
+		m.forming = &founding{by: slices.Index(w.nodes, m), without: m.withoutSome() || (told(m.facts.Self) && len(m.list) < len(w.nodes))}
 		return "begins to form a cluster"
 	case Join:
 		if m.prepared {
@@ -376,7 +376,7 @@ func (w *world) usual() bool {
 		if m.prepared {
 			told++
 		}
-		forms = forms || m.prepared || Role(m.answer.Role).Votes() && !m.answer.Incremented || m.answer.ClusterID != ""
+		forms = forms || m.prepared || (Role(m.answer.Role).Votes() && !m.answer.Incremented) || m.answer.ClusterID != ""
 		if m.answer.ClusterID != "" {
 			clusters[m.answer.ClusterID] = true
 		}

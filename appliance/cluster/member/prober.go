@@ -144,7 +144,7 @@ func (l *Prober) own(text string, at netip.AddrPort, self Answer) bool {
 	}
 	listed, _ := split(text, 0)
 	name, err := os.Hostname()
-	return strings.EqualFold(listed, host) || err == nil && strings.EqualFold(listed, name)
+	return strings.EqualFold(listed, host) || (err == nil && strings.EqualFold(listed, name))
 }
 
 // Await repeats Probe until the node can act. It logs the reason for waiting whenever it changes.

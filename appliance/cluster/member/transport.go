@@ -74,7 +74,7 @@ func (t *transport) readPackets() {
 			return
 		}
 		// A closed port on the other side can show up as an error here, which is harmless.
-		if err != nil || n == 0 || !t.keyed() && !t.port.Guard().TrustsNow(from, conn.LocalAddr()) {
+		if err != nil || n == 0 || (!t.keyed() && !t.port.Guard().TrustsNow(from, conn.LocalAddr())) {
 			continue
 		}
 		select {

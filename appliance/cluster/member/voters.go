@@ -82,7 +82,7 @@ func NextStep(nodes []Node, backupCount int, replaceAfter time.Duration) (Step, 
 				alive++
 			}
 			// Dead voters go first. The leader never does, since it would have to step down before.
-			goesFirst := out == nil || out.Alive && !n.Alive
+			goesFirst := out == nil || (out.Alive && !n.Alive)
 			if !wanted && !n.Leader && goesFirst {
 				out = n
 			}

@@ -145,7 +145,7 @@ func (p *proxy) forward(from, to net.Conn, responses bool) {
 	defer to.Close()
 	for buffer := make([]byte, 16<<10); ; {
 		n, err := from.Read(buffer)
-		if err != nil || responses && p.cutAfter.Load() > 0 && p.cutAfter.Add(int64(-n)) <= 0 {
+		if err != nil || (responses && p.cutAfter.Load() > 0 && p.cutAfter.Add(int64(-n)) <= 0) {
 			return
 		}
 		data := buffer[:n]

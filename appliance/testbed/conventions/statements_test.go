@@ -2,6 +2,7 @@ package conventions
 
 import (
 	"go/ast"
+	"go/token"
 	"testing"
 )
 
@@ -44,4 +45,20 @@ func loopVariables(node ast.Node) []ast.Expr {
 		}
 	}
 	return nil
+}
+
+func TestMixedConditionsHaveParentheses(t *testing.T) {
+	t.Parallel()
+	isAnd := func(e ast.Expr) bool {
+		binary, ok := e.(*ast.BinaryExpr)
+		return ok && binary.Op == token.LAND
+	}
+	for _, source := range sources(t) {
+		ast.Inspect(source.syntax, func(node ast.Node) bool {
+			if or, ok := node.(*ast.BinaryExpr); ok && or.Op == token.LOR && (isAnd(or.X) || isAnd(or.Y)) {
+				t.Errorf("%s mixes && and ||: name the parts, or parenthesize them", source.at(node))
+			}
+			return true
+		})
+	}
 }

@@ -62,7 +62,7 @@ func (v value) means(copied value) bool {
 		return sameNumber(v.text, copied.text)
 	case v.class == temporal || copied.class == temporal:
 		return moment(v.text) == moment(copied.text)
-	case v.class == document || copied.class == document && v.class != list:
+	case v.class == document || (copied.class == document && v.class != list):
 		a, aOK := parseJSON(v.text)
 		b, bOK := parseJSON(copied.text)
 		return aOK && bOK && sameJSON(a, b)

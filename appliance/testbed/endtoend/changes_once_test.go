@@ -40,7 +40,7 @@ func (s *site) repeated(table string, text []byte) string {
 		}
 	}
 	for version, n := range seen {
-		if want[version] && n != 1 || !want[version] && n != 2 {
+		if (want[version] && n != 1) || (!want[version] && n != 2) {
 			wrong++
 			example = fmt.Sprintf("%s is there %d times, and %t in the source", version, n, want[version])
 		}

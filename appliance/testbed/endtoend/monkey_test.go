@@ -190,7 +190,7 @@ func (m *monkey) begin(i int) {
 }
 
 func (m *monkey) signal(i int, s syscall.Signal) {
-	if !m.Nodes[i].Running() || s == syscall.SIGTERM && m.ending[i] { // a second SIGTERM would end it immediately, like SIGKILL
+	if !m.Nodes[i].Running() || (s == syscall.SIGTERM && m.ending[i]) { // a second SIGTERM would end it immediately, like SIGKILL
 		return
 	}
 	m.note("%v %d", s, i)

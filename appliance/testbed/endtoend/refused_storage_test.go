@@ -65,7 +65,7 @@ func TestAStorageThatCannotBeUsedIsRefusedAtStart(t *testing.T) {
 				c.says = c.key
 			}
 			out := refused(t, keys)
-			if !strings.Contains(out, c.says) || strings.Contains(out, wrong) || secret != "" && strings.Contains(out, secret) {
+			if !strings.Contains(out, c.says) || strings.Contains(out, wrong) || (secret != "" && strings.Contains(out, secret)) {
 				t.Errorf("want %q, and no secret, in\n%s", c.says, out)
 			}
 		})

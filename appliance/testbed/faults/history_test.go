@@ -120,7 +120,7 @@ func archiveDifference(t *testing.T, c *testbed.Cluster, jobs []string) string {
 		if err := c.WaitMaster().Call("job.runs", fmt.Sprintf(`{"id":%q}`, id), &runs); err != nil {
 			return err.Error()
 		}
-		if times[id]+len(runs) != 1 || i < len(jobs)-1 && times[id] != 1 {
+		if times[id]+len(runs) != 1 || (i < len(jobs)-1 && times[id] != 1) {
 			return fmt.Sprintf("of job %s there are %d runs in the archive and %d in the state", id, times[id], len(runs))
 		}
 	}

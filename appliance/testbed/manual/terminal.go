@@ -104,7 +104,7 @@ func (term *terminal) interrupt(want string) {
 		term.press(answer + "\n")
 	}
 	out, err := term.end()
-	if !includes(out, want) || answer == "y" && err != nil {
+	if !includes(out, want) || (answer == "y" && err != nil) {
 		term.t.Errorf("after Ctrl-C, the output is\n%s\nnot\n%s\nerror: %v", out, want, err)
 	}
 }

@@ -118,7 +118,7 @@ func (j *editedJob) round() {
 		j.total.edits.Add(1)
 		deletes := j.r.IntN(4) // none, some or all; each offer draws from its own sequence, because their number depends on timing
 		some := rand.New(rand.NewPCG(j.r.Uint64(), 0))
-		j.save(func() bool { return deletes > 1 || deletes == 1 && some.IntN(2) == 0 })
+		j.save(func() bool { return deletes > 1 || (deletes == 1 && some.IntN(2) == 0) })
 		j.changeRows()
 		switch j.r.IntN(4) {
 		case 0: // the next edit overtakes this one
@@ -364,7 +364,7 @@ func surplus(want, got []row) (out extras, err error) {
 func (e extras) checkReported(differences []report.Difference) error {
 	ofRows := func(d report.Difference) bool {
 		ofOldTarget := strings.Contains(d.Cause, "no longer writes public.")
-		return d.Code == report.RowsExtra || d.Code == report.OutOfSync || d.Code == report.ChangesMissed && !ofOldTarget
+		return d.Code == report.RowsExtra || d.Code == report.OutOfSync || (d.Code == report.ChangesMissed && !ofOldTarget)
 	}
 	if len(e.keys) > 0 && !slices.ContainsFunc(differences, ofRows) {
 		return fmt.Errorf("the extra rows %v are not reported", e.keys)

@@ -64,7 +64,7 @@ func (j savedJob) following() error {
 		return fmt.Errorf("run %s has no tables", job.JobID)
 	}
 	for _, t := range tables {
-		if t.ResyncRequested || t.State != state.TableFollowing && t.State != state.TableOutOfSync {
+		if t.ResyncRequested || (t.State != state.TableFollowing && t.State != state.TableOutOfSync) {
 			return fmt.Errorf("a table is %+v", t)
 		}
 	}

@@ -108,7 +108,7 @@ func drift(t *testing.T, target func(p *trip) string) {
 		p.copy(p.path(source), to, "--evolve")
 		append(first, second...).compare(p, p.copy(to, "-", "--format", "json"), func(column, want, got string) bool {
 			// The database spells the old values of a column that becomes text. New values get the type of the table.
-			respelled := got == map[string]string{"true": "1", "false": "0"}[want] && got != "" || same(want, strings.TrimSuffix(got, "+00")+"Z") || same(want+" 00:00:00", strings.TrimSuffix(got, "Z"))
+			respelled := (got == map[string]string{"true": "1", "false": "0"}[want] && got != "") || same(want, strings.TrimSuffix(got, "+00")+"Z") || same(want+" 00:00:00", strings.TrimSuffix(got, "Z"))
 			return p.noted(column, want, got) || respelled
 		})
 	})

@@ -88,7 +88,7 @@ func (t table) write(tb testing.TB, path string) string {
 				object[name(i)] = v
 				if v == "" {
 					object[name(i)] = nil
-				} else if v == "true" || v == "false" || number.MatchString(v) && !strings.HasSuffix(v, "0") {
+				} else if v == "true" || v == "false" || (number.MatchString(v) && !strings.HasSuffix(v, "0")) {
 					object[name(i)] = json.RawMessage(v)
 				}
 			}

@@ -104,7 +104,7 @@ func (s *Server) parse(t *table, h http.Header, body []byte) (rows []change, rea
 			if s.doris && value != nil && slices.Contains(nested, c.base) {
 				row.values[c.name] = c.reparse(text)
 			}
-			if value == nil && (c.notNull || given && h.Get("strict_mode") == "true") {
+			if value == nil && (c.notNull || (given && h.Get("strict_mode") == "true")) {
 				reason = fmt.Sprintf("column(%s) value is incorrect", c.name)
 			}
 		}

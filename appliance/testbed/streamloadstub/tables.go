@@ -116,11 +116,11 @@ func (s *Server) parseColumn(text string) (c column, rest string, _ error) {
 	case c.base == "boolean":
 		c.size = 1
 	case c.base == "varchar":
-		valid = c.size <= 65533 || !s.doris && c.size <= 1<<20
+		valid = c.size <= 65533 || (!s.doris && c.size <= 1<<20)
 	case c.base == "decimal":
 		valid = c.size <= 38
 	}
-	if _, fits := c.cast(c.fallback.String); !valid || c.fallback.Valid && !fits {
+	if _, fits := c.cast(c.fallback.String); !valid || (c.fallback.Valid && !fits) {
 		return c, "", fmt.Errorf("invalid column definition %s", m[0])
 	}
 	return c, text[len(m[0]):], nil
@@ -167,7 +167,7 @@ func (s *Server) create(t *table, text string) error {
 		if i >= len(t.columns) || t.columns[i].name != name {
 			return errors.New("key columns should be an ordered prefix of the schema")
 		}
-		if c := t.columns[i]; !slices.Contains(sortable, c.base) || t.model == "PRIMARY" && c.base == "decimal" {
+		if c := t.columns[i]; !slices.Contains(sortable, c.base) || (t.model == "PRIMARY" && c.base == "decimal") {
 			return fmt.Errorf("type %s cannot be used in key column %s", c.declared, name)
 		}
 	}
@@ -259,7 +259,7 @@ func (t *table) createStatement() string {
 
 func (s *Server) alter(t *table, clause string) error {
 	m := alterSyntax.FindStringSubmatch(clause)
-	if m == nil || s.doris && m[4] != "" {
+	if m == nil || (s.doris && m[4] != "") {
 		return fmt.Errorf("syntax error near %q", clause)
 	}
 	verb := strings.ToUpper(m[1])

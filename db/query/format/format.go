@@ -113,7 +113,7 @@ func uniqueNames(columns []query.Column) []string {
 	seen := map[string]bool{}
 	for i, c := range columns {
 		name := c.Name
-		for n := 2; seen[name] || name != c.Name && taken[name]; n++ {
+		for n := 2; seen[name] || (name != c.Name && taken[name]); n++ {
 			name = fmt.Sprintf("%s_%d", c.Name, n)
 		}
 		seen[name], out[i] = true, name

@@ -74,7 +74,7 @@ func (l tokenList) timeColumnEnds(i int) bool {
 	}
 	if l.at(i).is(")") {
 		function := l.at(l.partner(i, -1) - 1)
-		return function.is("date_trunc") || (function.is("min") || function.is("max")) && l.timeColumnEnds(i-1)
+		return function.is("date_trunc") || ((function.is("min") || function.is("max")) && l.timeColumnEnds(i-1))
 	}
 	t := l.at(i)
 	return (t.kind == tokenWord || t.kind == tokenQuoted) && strings.HasSuffix(t.text, "_at")

@@ -57,7 +57,7 @@ func (w *writer) as(n *node, t Type, must bool) {
 		w.node(n)
 		return
 	}
-	if t.isArray() || t != "text" && n.typ == t {
+	if t.isArray() || (t != "text" && n.typ == t) {
 		w.node(n)
 		return
 	}
@@ -124,7 +124,7 @@ func (w *writer) asText(n *node) {
 		w.wrap(n, "(SELECT formatted FROM pg_catalog.types WHERE oid = %)")
 	case t == "interval":
 		w.wrap(n, "pg_interval_text(%)")
-	case t.isTime() || t.isText() && t != "char":
+	case t.isTime() || (t.isText() && t != "char"):
 		w.node(n)
 	default:
 		w.wrap(n, "CAST(% AS TEXT)")

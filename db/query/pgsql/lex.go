@@ -117,7 +117,7 @@ func next(s string, i int) (token, error) {
 		return t, nil
 	case c == '$':
 		return dollarQuoted(s, i)
-	case isDigit(c) || c == '.' && i+1 < len(s) && isDigit(s[i+1]):
+	case isDigit(c) || (c == '.' && i+1 < len(s) && isDigit(s[i+1])):
 		t.kind, t.end = tokenNumber, numberEnd(s, i)
 		t.text = s[i:t.end]
 		return t, nil
@@ -150,13 +150,13 @@ const maxParams = 65535
 
 func isDigit(c byte) bool { return c >= '0' && c <= '9' }
 func isWord(c byte) bool {
-	isLetter := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
+	isLetter := (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
 	return isLetter || c == '_' || c >= utf8.RuneSelf
 }
 
 func numberEnd(s string, i int) int {
 	if len(s) > i+1 && s[i] == '0' && (s[i+1] == 'x' || s[i+1] == 'X') {
-		for i += 2; i < len(s) && (isDigit(s[i]) || s[i]|0x20 >= 'a' && s[i]|0x20 <= 'f'); i++ {
+		for i += 2; i < len(s) && (isDigit(s[i]) || (s[i]|0x20 >= 'a' && s[i]|0x20 <= 'f')); i++ {
 		}
 		return i
 	}

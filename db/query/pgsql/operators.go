@@ -148,7 +148,7 @@ func (w *writer) compare(n, a, b *node) {
 // sharedType is the type in which two values are compared.
 func sharedType(a, b *node) Type {
 	t, u := a.typ, b.typ
-	if t == "" || t == unknown || t == "date" && u.isTime() {
+	if t == "" || t == unknown || (t == "date" && u.isTime()) {
 		return u
 	}
 	return t
@@ -165,7 +165,7 @@ func (w *writer) converts(a, b *node) bool {
 	if t == "" || t == unknown || t.isText() || t.isArray() {
 		return false
 	}
-	return aText || bText || a.typ.isTime() && b.typ.isTime()
+	return aText || bText || (a.typ.isTime() && b.typ.isTime())
 }
 
 func (w *writer) between(n *node) {

@@ -217,7 +217,7 @@ func (p *parser) item() item {
 		if out.alias == "" {
 			p.unexpected("a name")
 		}
-	} else if t := p.now(); t.kind == tokenQuoted || t.kind == tokenWord && !afterItem[t.text] {
+	} else if t := p.now(); t.kind == tokenQuoted || (t.kind == tokenWord && !afterItem[t.text]) {
 		out.alias = p.label()
 	}
 	out.end = p.at

@@ -34,7 +34,7 @@ func (r *resolver) query(n *node, outer *scope) *relation {
 			continue
 		}
 		for j := range min(len(cols), len(out.columns)) {
-			if t := out.columns[j].typ; t == "" || t == unknown || t.isInteger() && cols[j].typ.isFloat() {
+			if t := out.columns[j].typ; t == "" || t == unknown || (t.isInteger() && cols[j].typ.isFloat()) {
 				out.columns[j].typ = cols[j].typ
 			}
 		}

@@ -83,10 +83,10 @@ func (p *parser) source() []*source {
 
 func (p *parser) sourceAlias(s *source) {
 	as := p.take("as")
-	if t := p.now(); as || t.kind == tokenQuoted || t.kind == tokenWord && !afterItem[t.text] {
+	if t := p.now(); as || t.kind == tokenQuoted || (t.kind == tokenWord && !afterItem[t.text]) {
 		s.alias = p.identifier()
 	}
-	if s.alias == "" && !as || !p.take("(") {
+	if (s.alias == "" && !as) || !p.take("(") {
 		return
 	}
 	// (a, b), for a function perhaps with types

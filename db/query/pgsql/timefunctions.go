@@ -140,7 +140,7 @@ func series(a []driver.Value) (driver.Value, error) {
 		}
 		for i := 0; ; i++ {
 			v := from + float64(i)*step
-			if step > 0 && v > to || step < 0 && v < to {
+			if (step > 0 && v > to) || (step < 0 && v < to) {
 				break
 			}
 			if err := add(i, strconv.FormatFloat(v, 'f', -1, 64)); err != nil {
@@ -158,7 +158,7 @@ func series(a []driver.Value) (driver.Value, error) {
 		return nil, fmt.Errorf("generate_series of times needs an interval as its step, such as INTERVAL '1 hour'")
 	}
 	step := time.Duration(floatOf(a[2]) * float64(time.Second))
-	for i, t := 0, from; step > 0 && !t.After(to) || step < 0 && !t.Before(to); i, t = i+1, t.Add(step) {
+	for i, t := 0, from; (step > 0 && !t.After(to)) || (step < 0 && !t.Before(to)); i, t = i+1, t.Add(step) {
 		if err := add(i, `"`+t.Format(timeLayout)+`"`); err != nil {
 			return nil, err
 		}

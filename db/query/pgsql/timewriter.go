@@ -26,7 +26,7 @@ func constantTime(w *writer, n *node) bool {
 
 // varies reports whether an expression reads a column or another query.
 func varies(n *node) bool {
-	if n.kind == queryNode || n.kind == name && constants[n.op].sql == "" {
+	if n.kind == queryNode || (n.kind == name && constants[n.op].sql == "") {
 		return true
 	}
 	for _, k := range n.kids {

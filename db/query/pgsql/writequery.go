@@ -58,7 +58,7 @@ func (w *writer) limit(limit, offset *node) {
 
 // namesItself reports whether SQLite gives a column the name that PostgreSQL gives it.
 func (w *writer) namesItself(n *node) bool {
-	if n.kind != name || n.text == "" && n.column == nil && constants[n.op].sql != "" {
+	if n.kind != name || (n.text == "" && n.column == nil && constants[n.op].sql != "") {
 		return false
 	}
 	return n.column == nil || n.column.sql == ""

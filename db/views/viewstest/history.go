@@ -190,7 +190,7 @@ func (g *generator) stream(j *job) {
 	number := int64(0)
 	for at := begin.Add(step); at.Before(g.Now.Add(-time.Minute)); at = at.Add(step) {
 		number++
-		if g.leaves(at) || at.After(change.Add(-time.Minute)) && at.Before(change.Add(time.Minute)) {
+		if g.leaves(at) || (at.After(change.Add(-time.Minute)) && at.Before(change.Add(time.Minute))) {
 			continue
 		}
 		if j.growing {
@@ -237,7 +237,7 @@ func (g *generator) count(r *run, part float64) {
 // measureNodes adds what the nodes used.
 func (g *generator) measureNodes() {
 	for at := g.Now.Add(-time.Duration(min(g.Days, 30)) * day).Truncate(time.Minute); at.Before(g.Now.Add(-time.Minute)); at = at.Add(g.Step) {
-		if g.leaves(at) || g.Step > time.Minute && g.Now.Sub(at) > 2*day {
+		if g.leaves(at) || (g.Step > time.Minute && g.Now.Sub(at) > 2*day) {
 			continue
 		}
 		for i, n := range g.nodes {

@@ -161,7 +161,7 @@ func TestColumnOfTypeNullHasNoValues(t *testing.T) {
 			t.Fatal(err)
 		}
 		w, _ := plugin.OpenWriter(context.Background(), sink, plugin.Task{}, nil)
-		if err := w.Write(context.Background(), 0, batch(t, s, `[{"v": null}]`)); (err == nil) != ok || err != nil && !strings.Contains(err.Error(), "fields=[null]") {
+		if err := w.Write(context.Background(), 0, batch(t, s, `[{"v": null}]`)); (err == nil) != ok || (err != nil && !strings.Contains(err.Error(), "fields=[null]")) {
 			t.Errorf("%s: %v", rule, err)
 		}
 	}

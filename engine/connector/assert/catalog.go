@@ -55,8 +55,8 @@ func checkPrimaryKey(r *option.Values, table *record.Schema) error {
 }
 
 func matches(r *option.Values, k record.ConstraintKey) bool {
-	if r.Given("constraint_key_name") && r.String("constraint_key_name") != k.Name ||
-		r.Given("constraint_key_type") && r.String("constraint_key_type") != string(k.Kind) {
+	if (r.Given("constraint_key_name") && r.String("constraint_key_name") != k.Name) ||
+		(r.Given("constraint_key_type") && r.String("constraint_key_type") != string(k.Kind)) {
 		return false
 	}
 	if !r.Given("constraint_key_columns") {

@@ -75,7 +75,7 @@ func parseKind(v *option.Values, name string, t record.Type) (fieldRule, error) 
 		length, atLeast := limit.Length(t), kind == minLength
 		broken = func(col arrow.Array, from, to int) int {
 			for row := from; row < to; row++ {
-				if n := float64(length(col, row)); atLeast && n < bound || !atLeast && n > bound {
+				if n := float64(length(col, row)); (atLeast && n < bound) || (!atLeast && n > bound) {
 					return row
 				}
 			}
@@ -145,7 +145,7 @@ func equals(t record.Type, v *conf.Node) (func(arrow.Array, int) bool, error) {
 }
 
 func holdsMap(t record.Type) bool {
-	if t.Kind == record.Map || t.Kind == record.SparseFloatVector || t.Elem != nil && holdsMap(*t.Elem) {
+	if t.Kind == record.Map || t.Kind == record.SparseFloatVector || (t.Elem != nil && holdsMap(*t.Elem)) {
 		return true
 	}
 	for _, f := range t.Fields {

@@ -108,7 +108,7 @@ func (s *storage) uncountable() plugin.Uncountable {
 }
 
 func unquote(name string) string {
-	if strings.HasPrefix(name, "`") && strings.HasSuffix(name, "`") || strings.HasPrefix(name, "'") {
+	if (strings.HasPrefix(name, "`") && strings.HasSuffix(name, "`")) || strings.HasPrefix(name, "'") {
 		return escaped.ReplaceAllString(name[1:len(name)-1], "$1")
 	}
 	return name
@@ -148,7 +148,7 @@ func (c *client) describe(ctx context.Context, path record.TablePath, condition 
 		t.Key[i] = unquote(strings.TrimSuffix(strings.TrimPrefix(t.Key[i], "("), ")"))
 	}
 	m := windowSetting.FindStringSubmatch(full)
-	s.deduplicates = m == nil && !s.local() || m != nil && m[1] != "0"
+	s.deduplicates = (m == nil && !s.local()) || (m != nil && m[1] != "0")
 	switch name, args, _ := warehouse.SplitCall(full); {
 	case engine == "Distributed":
 		err = c.describeShards(ctx, t, args)
@@ -162,7 +162,7 @@ func (c *client) describe(ctx context.Context, path record.TablePath, condition 
 		if selected := row[4] == "1"; !selected {
 			continue
 		}
-		if s.deleted != deletedColumn || row[0] != versionColumn && row[0] != deletedColumn {
+		if s.deleted != deletedColumn || (row[0] != versionColumn && row[0] != deletedColumn) {
 			t.Columns = append(t.Columns, parseColumn(row[0], row[1], cmp.Or(c.zone, zone)))
 		}
 		if strings.Contains(row[2], warehouse.ExactInstants) {

@@ -107,7 +107,7 @@ func parseScalar(name string, args []string, zone string, limits fit.Limits) fit
 		size := number(0)
 		return fit.Column{Type: record.Of(record.String), Binary: true, Accepts: func(a arrow.Array, row int) bool {
 			n := a.(array.BinaryLike).ValueLen(row)
-			return n == size || n < size && a.DataType().ID() == arrow.STRING // text is padded with NULs, which reading removes
+			return n == size || (n < size && a.DataType().ID() == arrow.STRING) // text is padded with NULs, which reading removes
 		}}
 	case "Enum8", "Enum16":
 		members := map[string]bool{}

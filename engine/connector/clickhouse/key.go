@@ -17,9 +17,9 @@ func (s *server) chooseKey(ctx context.Context, job plugin.Job, table *record.Sc
 	const upsertOption = "support_upsert"
 	inheritsKey := c.KeyNames == nil && table.PrimaryKey != nil
 	capturesByKey := job.Captured && c.KeyNames != nil
-	mayChange := capturesByKey || inheritsKey && (job.Captured || job.Streaming)
+	mayChange := capturesByKey || (inheritsKey && (job.Captured || job.Streaming))
 	c.Upsert = bulk.Upserts(job, table.Table(), opts, upsertOption, mayChange)
-	if inheritsKey && (c.Upsert || mayChange && !job.History) {
+	if inheritsKey && (c.Upsert || (mayChange && !job.History)) {
 		c.KeyNames = table.PrimaryKey.Columns
 	}
 	key, err := keys.Choose(ctx, job, table, keys.Sink{
@@ -43,7 +43,7 @@ func (s *server) chooseKey(ctx context.Context, job plugin.Job, table *record.Sc
 func (s *server) inspectKey(ctx context.Context, path record.TablePath, opts *option.Values, key []string) (keys.Target, error) {
 	modes := savemode.Read(opts)
 	stored, err := s.Describe(ctx, path)
-	created := modes.Recreates() || stored == nil && modes.Creates()
+	created := modes.Recreates() || (stored == nil && modes.Creates())
 	switch {
 	case err != nil:
 		return keys.Unkeyed, err

@@ -94,7 +94,7 @@ var operand = lazyregexp.New("`[^`]+`|\\b[A-Za-z_]\\w*\\(?")
 // shardsBy reports whether a sharding key depends only on some columns.
 func shardsBy(expression string, columns []string) bool {
 	return !slices.ContainsFunc(operand.FindAllString(expression, -1), func(word string) bool {
-		return strings.HasPrefix(word, "rand") || strings.Contains(expression, "()") || !strings.HasSuffix(word, "(") && !slices.Contains(columns, unquote(word))
+		return strings.HasPrefix(word, "rand") || strings.Contains(expression, "()") || (!strings.HasSuffix(word, "(") && !slices.Contains(columns, unquote(word)))
 	})
 }
 

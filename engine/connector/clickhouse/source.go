@@ -163,7 +163,7 @@ func (c *client) plan(ctx context.Context, job plugin.Job, opts *option.Values, 
 	}
 	var expressions []string
 	for _, stored := range columns {
-		column := readable(stored, instants == "exact" || instants == "scalar" && stored.Children == nil)
+		column := readable(stored, instants == "exact" || (instants == "scalar" && stored.Children == nil))
 		meaning := record.Meaning{Content: contentOf(stored)}
 		if job.NativeTypes {
 			meaning.Numeral = numeralOf(stored)
@@ -181,7 +181,7 @@ func (c *client) plan(ctx context.Context, job plugin.Job, opts *option.Values, 
 			if column.Type.Kind == record.Bytes && stored.Binary { // a cast drops the trailing NULs of a FixedString
 				expression = "substring(" + c.Quote(stored.Name) + ", 1)"
 			}
-		} else if stored.Type.Kind == record.Null || job.NativeTypes && nestsNumerals(stored) {
+		} else if stored.Type.Kind == record.Null || (job.NativeTypes && nestsNumerals(stored)) {
 			t.untyped = append(t.untyped, stored)
 		}
 		meaning.Zone = localZone(column)
@@ -288,7 +288,7 @@ func nestsNumerals(stored fit.Column) bool {
 func localZone(c fit.Column) *time.Location {
 	var zone *time.Location
 	for _, t := range timestamps(c) {
-		if t.Type.Kind != record.Timestamp || t.Zone == nil || zone != nil && zone.String() != t.Zone.String() {
+		if t.Type.Kind != record.Timestamp || t.Zone == nil || (zone != nil && zone.String() != t.Zone.String()) {
 			return nil
 		}
 		zone = t.Zone

@@ -180,7 +180,7 @@ func (c *client) scroll(ctx context.Context, policy retry.Policy, index, keep st
 		_ = c.call(ctx, "DELETE", "/_search/scroll", object{"scroll_id": page.ScrollID}, nil) // it also expires
 	}()
 	for left := page.Hits.Total.Value; ; {
-		if page.TimedOut || page.Shards.Successful < page.Shards.Total || left > 0 && len(page.Hits.Hits) == 0 {
+		if page.TimedOut || page.Shards.Successful < page.Shards.Total || (left > 0 && len(page.Hits.Hits) == 0) {
 			return advice.Errorf("the search is incomplete, with %d documents unread %.500s", left, advice.Server(page.Shards.Failures))
 		}
 		if err := each(page.Hits.Hits); err != nil {
@@ -240,7 +240,7 @@ type bulkItem map[string]struct {
 // judge sets the error of a change, or returns one that concerns all changes. clears says that the action only removes fields.
 func (item bulkItem) judge(c *bulk.Change, clears bool) error {
 	for action, r := range item {
-		if r.Status/100 == 2 || (action == "delete" || clears) && r.Status == http.StatusNotFound {
+		if r.Status/100 == 2 || ((action == "delete" || clears) && r.Status == http.StatusNotFound) {
 			continue
 		}
 		switch err := advice.Errorf("status %d: %.600s", r.Status, advice.Server(r.Error)); {

@@ -211,7 +211,7 @@ func (iso) parse(text []byte) (time.Time, bool) {
 			return at, true
 		}
 	}
-	if len(text) < 4 || text[0] == '-' || len(text) > 4 && text[4] != '-' {
+	if len(text) < 4 || text[0] == '-' || (len(text) > 4 && text[4] != '-') {
 		return time.Time{}, false
 	}
 	return shortISO().parse(text)
@@ -286,7 +286,7 @@ var (
 // determine their time, such as hh without a.
 func compilePattern(text, locale string) (p pattern, understood bool) {
 	letters := quotedText.ReplaceAllString(text, "")
-	if strings.ContainsAny(letters, "YwQq") || localWords.MatchString(letters) && !english.MatchString(locale) {
+	if strings.ContainsAny(letters, "YwQq") || (localWords.MatchString(letters) && !english.MatchString(locale)) {
 		return p, false
 	}
 	prefix := "yyyy|MM|dd|"

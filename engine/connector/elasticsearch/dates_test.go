@@ -36,7 +36,7 @@ func TestTimesAreWrittenInTheFormatOfTheirField(t *testing.T) {
 		cut := false
 		d := datesOf("at", record.Of(record.Timestamp), field{Type: "date", Format: c.format}, field{})
 		got, err := d.rewrite(nil, []byte(c.value), &cut)
-		if err == nil && (string(got) != c.want || cut != c.cut) || err != nil && !strings.Contains(err.Error(), c.want) {
+		if (err == nil && (string(got) != c.want || cut != c.cut)) || (err != nil && !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("%s as %s: got %s, cut %v, %v", c.value, c.format, got, cut, err)
 		}
 	}
@@ -60,7 +60,7 @@ func TestTimesAreReadInTheFormatOfTheirField(t *testing.T) {
 		{date("dd.MM.yyyy"), "30.02.2024", ""},
 	} {
 		at, ok := c.field.dateFormat().read([]byte(c.text))
-		if ok != (c.want != "") || ok && at.Format(time.RFC3339Nano) != c.want {
+		if ok != (c.want != "") || (ok && at.Format(time.RFC3339Nano) != c.want) {
 			t.Errorf("%s as %+v: got %v, %v", c.text, c.field, at, ok)
 		}
 	}

@@ -31,7 +31,7 @@ type normalizer struct {
 func leaves(into map[string][]byte, prefix string, raw []byte, columns []record.Field) error {
 	_, err := textvalue.JSONMembers(raw, 0, func(name, value []byte) error {
 		path := prefix + string(name)
-		if value[0] != '{' && value[0] != '[' || !slices.ContainsFunc(columns, func(c record.Field) bool { return strings.HasPrefix(c.Name, path+".") }) {
+		if (value[0] != '{' && value[0] != '[') || !slices.ContainsFunc(columns, func(c record.Field) bool { return strings.HasPrefix(c.Name, path+".") }) {
 			into[path] = value
 			return nil
 		}

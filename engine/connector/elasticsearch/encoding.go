@@ -131,7 +131,7 @@ func (t *target) getsJSONField(c record.Column, e encoding) bool {
 	}
 	_, copied, isJSON := t.original(c.Name, e)
 	isObject := e.objects && c.Content == record.JSON
-	return isJSON || !copied && (isObject || slices.Contains(e.json, c.Name))
+	return isJSON || (!copied && (isObject || slices.Contains(e.json, c.Name)))
 }
 
 func (t *target) fieldOf(c record.Column, e encoding, vector string) (field, error) {

@@ -69,7 +69,7 @@ func (found fractions) add(path string, raw []byte) {
 		text := numberText(raw)
 		_, isNumber := textvalue.ParseDouble(text)
 		n.fraction = n.fraction || hasFraction(raw)
-		n.long = n.long || isNumber && !textvalue.FitsFloat(text, 64)
+		n.long = n.long || (isNumber && !textvalue.FitsFloat(text, 64))
 	}
 }
 

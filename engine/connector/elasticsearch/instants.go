@@ -33,7 +33,7 @@ func (m mapping) recordedKind(column string) (record.Kind, bool) {
 func (m mapping) keptForm(c record.Column, inID bool) record.Column {
 	kind, recorded := m.recordedKind(c.Name)
 	hasInstants := kind == record.TimestampTZ && m.Meta.Types == nativeTypes
-	hasLocalTimes := kind == record.Timestamp || !recorded && inID
+	hasLocalTimes := kind == record.Timestamp || (!recorded && inID)
 	switch {
 	case c.Type.Kind == record.Timestamp && c.TextZone() != nil && hasInstants:
 		c.Type.Kind = record.TimestampTZ

@@ -135,7 +135,7 @@ func (s *shaper) members(raw []byte, depth, path int) {
 }
 
 func leafShape(raw []byte) shape {
-	isNumber := raw[0] == '-' || raw[0] >= '0' && raw[0] <= '9'
+	isNumber := raw[0] == '-' || (raw[0] >= '0' && raw[0] <= '9')
 	switch {
 	case isNumber && len(raw) > maxNumberBytes:
 		return unfit

@@ -121,7 +121,7 @@ func (m *member) exactTest(t record.Type) fit.ValueTest {
 	}
 	return func(values arrow.Array, row int) bool { // the subfield ignores the times beyond its range
 		at := int64(values.(*array.Timestamp).Value(row))
-		return at >= 0 && at <= last || at%perMilli == 0
+		return (at >= 0 && at <= last) || at%perMilli == 0
 	}
 }
 

@@ -53,7 +53,7 @@ type meta struct {
 // contentOf returns what the texts are that the source reads from a field.
 func (m mapping) contentOf(name string) record.Content {
 	f, mapped := field{Properties: m.Properties}.find(name)
-	if slices.Contains(m.Meta.JSON, name) || mapped && f.takesObjects() {
+	if slices.Contains(m.Meta.JSON, name) || (mapped && f.takesObjects()) {
 		return record.JSON
 	}
 	return m.Meta.Contents[name]

@@ -108,7 +108,7 @@ func (s *source) origin(table string, derivation *plugin.Derivation, input *reco
 // original returns the field that a column is a copy of, as far as an encoding keeps fields. isJSON says that it is in meta.JSON.
 func (t *target) original(column string, e encoding) (f field, copied, isJSON bool) {
 	o := t.origin
-	if o == nil || !o.direct && !(e.whole && slices.Contains(o.unchanged, column)) {
+	if o == nil || (!o.direct && !(e.whole && slices.Contains(o.unchanged, column))) {
 		return field{}, false, false
 	}
 	name := cmp.Or(o.fields[column], column)
@@ -179,7 +179,7 @@ func parametersAt(mapping object, path string) object {
 func agreed(indexes []blueprint, valueOf func(blueprint) any) (common any) {
 	for _, b := range indexes {
 		value := valueOf(b)
-		if inner, isObject := value.(object); value == nil || isObject && inner == nil {
+		if inner, isObject := value.(object); value == nil || (isObject && inner == nil) {
 			continue
 		}
 		if common != nil && !reflect.DeepEqual(common, value) {

@@ -207,7 +207,7 @@ func (t *table) meaningOf(c record.Field) record.Meaning {
 		contents[content] = true
 	}
 	isList := c.Type.Kind == record.Array && c.Type.Elem.Kind == record.String && content != record.JSON
-	if len(contents) != 1 || c.Type.Kind != record.String && !isList {
+	if len(contents) != 1 || (c.Type.Kind != record.String && !isList) {
 		return record.Meaning{}
 	}
 	return record.Meaning{Content: content}

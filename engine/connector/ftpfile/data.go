@@ -91,7 +91,7 @@ func (c *client) negotiate() (net.Conn, *net.TCPListener, error) {
 				return conn, nil, nil
 			}
 		}
-		if l.chosen || l.passiveWorks.Load() || address == "" && !refuses(err) {
+		if l.chosen || l.passiveWorks.Load() || (address == "" && !refuses(err)) {
 			return nil, nil, c.modeProblem(err)
 		}
 		l.active.Store(true)

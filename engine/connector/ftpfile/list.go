@@ -38,7 +38,7 @@ func (c *client) stat(name string) (file.Info, error) {
 	for range maxLinks {
 		e, err := c.lookup(at)
 		e.Path = name
-		if err != nil || !e.Link && e.Size != unknownSize {
+		if err != nil || (!e.Link && e.Size != unknownSize) {
 			return e.Info, err
 		}
 		if e.target == "" {
@@ -140,7 +140,7 @@ func (c *client) listCurrent() ([]entry, error) {
 		return c.entries("MLSD", "")
 	}
 	entries, err := c.entries("LIST", "-a")
-	if refuses(err) || err == nil && len(entries) == 0 { // the server may have looked for a file named -a
+	if refuses(err) || (err == nil && len(entries) == 0) { // the server may have looked for a file named -a
 		return c.entries("LIST", "")
 	}
 	return entries, err
@@ -206,14 +206,14 @@ func (c *client) readDir(dir string, exact bool) ([]file.Info, error) {
 		return nil, err
 	}
 	prefix := strings.TrimSuffix(dir, "/") + "/"
-	trusted := c.mlst || !exact && c.listsUTC(prefix, entries)
+	trusted := c.mlst || (!exact && c.listsUTC(prefix, entries))
 	var out []file.Info
 	gone := map[string]bool{}
 	for _, e := range entries {
 		info := e.Info
 		info.Path = prefix + e.Path
 		isIncomplete := !trusted || e.ModTime.IsZero() || e.Size == unknownSize
-		if e.Link || !e.Dir && isIncomplete {
+		if e.Link || (!e.Dir && isIncomplete) {
 			if info, err = c.describe(info.Path, exact); errors.Is(err, fs.ErrNotExist) {
 				if e.Link {
 					if err := c.checkDangling(info.Path); err != nil {

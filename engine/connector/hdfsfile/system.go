@@ -75,7 +75,7 @@ func (s *System) do(ctx context.Context, op, name string, f func(f *hdfs.Files, 
 // fail adds what to do about an error.
 func (s *System) fail(ctx context.Context, op, name string, err error) error {
 	var path *fs.PathError
-	if err == nil || errors.As(err, &path) && (errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrExist)) {
+	if err == nil || (errors.As(err, &path) && (errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrExist))) {
 		return err
 	}
 	if strings.Contains(name, ":") && hdfs.Forbidden(err) {

@@ -120,7 +120,7 @@ func (b exactBlock) Next(ctx context.Context, n int64) ([]arrow.Array, error) {
 	for i, a := range arrays {
 		if t, ok := a.DataType().(*arrow.TimestampType); ok && t.Unit == arrow.Nanosecond && !b.columns[i].Type.Nanos() {
 			for row, v := range a.(*array.Timestamp).TimestampValues() {
-				truncated = truncated || v%1000 != 0 && a.IsValid(row)
+				truncated = truncated || (v%1000 != 0 && a.IsValid(row))
 			}
 		}
 	}

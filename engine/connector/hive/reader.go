@@ -58,7 +58,7 @@ func (r *reader) input(ctx context.Context) (plugin.File, error) {
 		return nil, err
 	}
 	info, err := sys.Stat(ctx, at.Path)
-	if errors.Is(err, fs.ErrNotExist) || err == nil && (info.Size != r.piece.Size || info.ModTime.Unix() != r.piece.Modified) {
+	if errors.Is(err, fs.ErrNotExist) || (err == nil && (info.Size != r.piece.Size || info.ModTime.Unix() != r.piece.Modified)) {
 		err = r.scan.problem(advice.Errorf("%s was changed or deleted while the job ran; run it again", advice.Place(at)))
 	}
 	return file.Input(sys, info), err

@@ -87,7 +87,7 @@ func (s *sink) readTableOptions() (err error) {
 		}
 	}
 	s.replaceWritten = opts.Bool("overwrite") || s.modes.DataStep() == savemode.DeleteRows
-	s.replaceAll = s.replaceWritten && opts.String("overwrite_scope") == wholeTable || s.modes.Recreates()
+	s.replaceAll = (s.replaceWritten && opts.String("overwrite_scope") == wholeTable) || s.modes.Recreates()
 	if s.replaceAll && !s.modes.Recreates() && len(s.static.keys) > 0 {
 		return opts.Problem("partition", "", "%s would drop all other partitions; to replace only %s, %s instead",
 			advice.New("overwrite_scope = TABLE and copy --replace").For(advice.Console, "overwrite_scope = TABLE"),
@@ -171,7 +171,7 @@ func (s *sink) ShareTarget(sinks []plugin.Sink) {
 		other := shared.(*sink)
 		eitherReplacesAll := other.replaceAll || s.replaceAll
 		bothPlanned := s.planned != nil && other.planned != nil
-		if eitherReplacesAll || bothPlanned && s.planned.overlaps(other.planned) {
+		if eitherReplacesAll || (bothPlanned && s.planned.overlaps(other.planned)) {
 			s.conflicts = s.conflicts || other.replaceAll != s.replaceAll || other.replaceWritten != s.replaceWritten
 		}
 	}

@@ -43,7 +43,7 @@ func (s *sink) bind(ctx context.Context, stored *table) (_ *target, err error) {
 	switch {
 	case t.Storage.Skewed:
 		err = errors.New("it stores skewed values as directories, which the sink cannot write")
-	case t.location.Path == "/" && (s.replaceAll || s.replaceWritten && len(t.PartitionKeys) == 0):
+	case t.location.Path == "/" && (s.replaceAll || (s.replaceWritten && len(t.PartitionKeys) == 0)):
 		err = advice.Errorf("the save mode would delete everything in %s", advice.Place(t.location))
 	default:
 		err = t.mapColumns(s.input, s.static)

@@ -80,7 +80,7 @@ const (
 // decide returns what follows from a page, given the tally of those before it. An error fails the read.
 func (p paging) decide(before tally, f facts) (d decision, err error) {
 	switch {
-	case before.complete() && (f.failure != "" && f.rows == 0 || f.unusable != nil): // the API refuses the page after its last
+	case before.complete() && ((f.failure != "" && f.rows == 0) || f.unusable != nil): // the API refuses the page after its last
 		return decision{tally: before, skip: true}, nil
 	case f.failure != "":
 		return d, advice.Errorf("the response reports an error: %s; if that is no error, %s",
@@ -125,7 +125,7 @@ func (p paging) mayOvershoot(t tally) bool { return p.numbered() || (t.Extended 
 // count adds a page to a tally.
 func (p paging) count(t tally, f facts) tally {
 	if f.total > 0 {
-		t.Moved = t.Moved || t.Most > 0 && f.total != t.Most-t.Rows
+		t.Moved = t.Moved || (t.Most > 0 && f.total != t.Most-t.Rows)
 		t.Least = min(cmp.Or(t.Least, f.total), f.total)
 		t.Most = max(t.Most, f.total)
 		t.Exact = f.exact
@@ -135,7 +135,7 @@ func (p paging) count(t tally, f facts) tally {
 	} else if f.pages > 0 {
 		t.More = p.belowLastPage(f)
 	}
-	t.Overlaps = t.Overlaps || f.overlaps && t.Extended && p.kind == byOffset
+	t.Overlaps = t.Overlaps || (f.overlaps && t.Extended && p.kind == byOffset)
 	t.Extended = false
 	t.Rows += int64(f.rows)
 	t.Widest = max(t.Widest, int64(f.rows))
@@ -181,7 +181,7 @@ func (p paging) belowTotal(t tally) bool {
 	if p.kind != byOffset || !p.limited() {
 		skipped = 0
 	}
-	unknownStart := t.Resumed || p.kind == byNumber && p.limited()
+	unknownStart := t.Resumed || (p.kind == byNumber && p.limited())
 	return !unknownStart && skipped+t.Rows < t.Least
 }
 
@@ -247,7 +247,7 @@ const usualCap = 100
 
 // complete reports whether the rows so far are all that the API has announced.
 func (t tally) complete() bool {
-	countsRows := t.Exact || t.Most%usualCap != 0 && t.Most != t.Pages
+	countsRows := t.Exact || (t.Most%usualCap != 0 && t.Most != t.Pages)
 	steady := t.Least == t.Most && !t.Resumed && !t.Overlaps
 	return t.Most > 0 && t.Rows == t.Most && countsRows && steady && !t.More
 }
@@ -256,7 +256,7 @@ func (t tally) complete() bool {
 func (t tally) exceedsTotal() bool {
 	countsOnePage := t.Most <= t.Widest
 	countsPages := t.Most >= t.Pages-1 && t.Most <= t.Pages+1
-	countsRows := t.Exact || !countsOnePage && !countsPages && t.Most%usualCap != 0
+	countsRows := t.Exact || (!countsOnePage && !countsPages && t.Most%usualCap != 0)
 	return t.Most > 0 && t.Rows > t.Most && countsRows
 }
 

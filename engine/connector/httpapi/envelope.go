@@ -37,7 +37,7 @@ func (e extractor) reportedError(body []byte, rows int) (report []byte) {
 		members(document, func(name string, value []byte) {
 			switch {
 			case name == "success" || name == "ok":
-				failed = failed || string(bytes.Trim(value, `"`)) == "false" && !e.selects(name)
+				failed = failed || (string(bytes.Trim(value, `"`)) == "false" && !e.selects(name))
 			case errorsAreData || blank.Match(value):
 				return
 			case name == "errors" && value[0] == '[', name == "error" && rows == 0:
@@ -88,7 +88,7 @@ func (e extractor) failureOfEmptyPage(object []byte, level int) (report []byte) 
 		}
 		details = append(details, fmt.Appendf(nil, "%s = %s", name, value))
 	})
-	if failed || zero && explained { // a zero by itself may be a count of successes
+	if failed || (zero && explained) { // a zero by itself may be a count of successes
 		return bytes.Join(details, []byte(", "))
 	}
 	return report

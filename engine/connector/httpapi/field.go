@@ -94,7 +94,7 @@ func newSuccessField(opts *option.Values) (s successField, err error) {
 // failure says how a response differs from a successful one. It returns nil if it does not, or if no field is named.
 func (s successField) failure(response endpoint.Response) []byte {
 	value := s.in(response)
-	if !s.named() || response.Status == http.StatusNoContent || value != nil && unquoted(value) == s.want {
+	if !s.named() || response.Status == http.StatusNoContent || (value != nil && unquoted(value) == s.want) {
 		return nil
 	}
 	return fmt.Appendf(nil, "%s is not %s in %s", s.text, s.want, response.Body)

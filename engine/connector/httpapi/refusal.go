@@ -89,8 +89,8 @@ func (x examiner) examine(response endpoint.Response) (v verdict) {
 		}
 		v.refuse(row, refusal{item, x.outcomeOf(item, true).status})
 	}
-	failsElsewhere := whole.failed || multi && !understood && failedItem.Match(response.Body)
-	v.unplaced = v.unplaced || failsElsewhere && len(v.refused) == 0 || whole.count > len(v.refused)
+	failsElsewhere := whole.failed || (multi && !understood && failedItem.Match(response.Body))
+	v.unplaced = v.unplaced || (failsElsewhere && len(v.refused) == 0) || whole.count > len(v.refused)
 	if v.unplaced && len(x.rows) == 1 {
 		return verdict{refused: map[int]refusal{0: {text: response.Body}}}
 	}

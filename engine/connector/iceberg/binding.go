@@ -68,11 +68,11 @@ func (s *sink) bind(t *catalog.Table, input *record.Schema) (_ *binding, err err
 		if err = cmp.Or(err, checkNested(in.Name, in.Type, c.Type)); err != nil {
 			return nil, err
 		}
-		if slices.Contains(key, in.Name) || key == nil && slices.Contains(t.Schema().IdentifierFieldIDs, all[at].ID) {
+		if slices.Contains(key, in.Name) || (key == nil && slices.Contains(t.Schema().IdentifierFieldIDs, all[at].ID)) {
 			b.Key, c.NotNull = append(b.Key, i), c.NotNull || s.upsert
 		}
-		findsRows := s.upsert || s.job.Captured && !s.job.History
-		identifies := findsRows && slices.Contains(b.Key, i) || slices.Contains(t.Schema().IdentifierFieldIDs, all[at].ID)
+		findsRows := s.upsert || (s.job.Captured && !s.job.History)
+		identifies := (findsRows && slices.Contains(b.Key, i)) || slices.Contains(t.Schema().IdentifierFieldIDs, all[at].ID)
 		if err := c.CheckLocalForm(in); err != nil && identifies && !strings.Contains(all[at].Doc, plugin.ExactInstants) {
 			return nil, err
 		}

@@ -112,7 +112,7 @@ func rolledBack(m *catalog.Metadata, branch, stream string) (last *catalog.Snaps
 		}
 	}
 	line := m.Ancestors(m.Refs[branch].Snapshot)
-	if last == nil || slices.Contains(line, last) || len(line) > 0 && line[len(line)-1].Time >= last.Time { // the history may have expired
+	if last == nil || slices.Contains(line, last) || (len(line) > 0 && line[len(line)-1].Time >= last.Time) { // the history may have expired
 		return nil
 	}
 	return last

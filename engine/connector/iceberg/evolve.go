@@ -40,14 +40,14 @@ type backfill struct {
 
 // adapts reports whether the table gets the columns of the input without a schema change.
 func (s *sink) adapts() bool {
-	return s.opts.Bool(evolutionKey) || s.job.Mirror && !s.opts.Given(evolutionKey)
+	return s.opts.Bool(evolutionKey) || (s.job.Mirror && !s.opts.Given(evolutionKey))
 }
 
 var _ plugin.TableAlterer = (*sink)(nil)
 
 // AlterTable implements plugin.TableAlterer.
 func (s *sink) AlterTable(ctx context.Context, task plugin.Task, change *record.SchemaChange) error {
-	if s.Recreates() || s.opts.Given(evolutionKey) && !s.opts.Bool(evolutionKey) {
+	if s.Recreates() || (s.opts.Given(evolutionKey) && !s.opts.Bool(evolutionKey)) {
 		return nil
 	}
 	_, err := s.change(ctx, task, func(e *table.Edit) error { return s.alter(e).follow(task.JobID, change) })
@@ -225,7 +225,7 @@ func (a *alteration) modify(i int, change *record.SchemaChange, c record.ColumnC
 	wanted, _ := datafile.Column(a.declare(to, native)) // it has only supported types
 	wider := record.Wider(stored.Type, wanted.Type)
 	retyped := change.Disposable && !sameKind(stored.Type, wanted.Type)
-	if err != nil || wider.Equal(stored.Type) && !retyped && !needsText {
+	if err != nil || (wider.Equal(stored.Type) && !retyped && !needsText) {
 		return err
 	}
 	if err := a.checkUnused(*f); err != nil || a.Shared() {

@@ -31,7 +31,7 @@ func (t *sourceTable) project(job plugin.Job, opts, block *option.Values, schema
 	}
 	fields := schema.Fields()
 	all := &record.Schema{Catalog: pluginName, Path: record.TablePath{Database: t.name.Namespace, Table: t.name.Table}}
-	keepInstants := block.Bool("keep_instants") || job.NativeTypes && !block.Given("keep_instants")
+	keepInstants := block.Bool("keep_instants") || (job.NativeTypes && !block.Given("keep_instants"))
 	for _, f := range fields {
 		c, _ := datafile.Column(f) // an unsupported type is an error only if the column is read
 		if !keepInstants {

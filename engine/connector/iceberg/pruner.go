@@ -91,7 +91,7 @@ func (b *predicateBuilder) compare(column syntax.Expr, op string, constant synta
 		ok = (read.Kind.Integer() || read.Kind == record.Decimal) && !strings.ContainsAny(text, "eE")
 	case *syntax.Text:
 		text = c.Value
-		ok = read.Kind == record.String || read.Kind.Temporal() && isLocalTime(text)
+		ok = read.Kind == record.String || (read.Kind.Temporal() && isLocalTime(text))
 	case *syntax.Moment:
 		text = c.Value
 		ok = read.Kind.Temporal() && isLocalTime(text)
@@ -128,7 +128,7 @@ func (p *predicate) holds(possible func(*predicate) bool) bool {
 
 // within reports whether a comparison may be true for a value whose transform lies between two bounds. A nil bound is unknown.
 func (p *predicate) within(f ice.PartitionField, lowerBound, upperBound []byte, hasNull bool) bool {
-	if _, unknown := f.Transform.(ice.UnknownTransform); unknown || p.op != "=" && p.op != "IS NULL" && !f.Transform.PreservesOrder() {
+	if _, unknown := f.Transform.(ice.UnknownTransform); unknown || (p.op != "=" && p.op != "IS NULL" && !f.Transform.PreservesOrder()) {
 		return true
 	}
 	t := f.Transform.ResultType(p.field.Type)

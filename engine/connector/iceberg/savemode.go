@@ -108,7 +108,7 @@ func (s *sink) requireKey(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if found, err := table.HasFiles(ctx, t, s.branch); !found || s.upsert && len(t.Schema().IdentifierFieldIDs) > 0 {
+	if found, err := table.HasFiles(ctx, t, s.branch); !found || (s.upsert && len(t.Schema().IdentifierFieldIDs) > 0) {
 		return err
 	}
 	if !s.upsert {
@@ -250,7 +250,7 @@ func (s *sink) definition() (d catalog.Definition, _ error) {
 		f, err := s.partitionField(item, fields)
 		f.FieldID = ice.PartitionDataIDStart + i
 		if err == nil && slices.ContainsFunc(partitions, func(p ice.PartitionField) bool {
-			return p.Name == f.Name || p.SourceID() == f.SourceID() && isTemporal(p.Transform) && isTemporal(f.Transform)
+			return p.Name == f.Name || (p.SourceID() == f.SourceID() && isTemporal(p.Transform) && isTemporal(f.Transform))
 		}) {
 			err = fmt.Errorf("the partition %s is redundant", item)
 		}

@@ -180,7 +180,7 @@ func (s *staging) writePartition(p *datafile.Partition, columns []arrow.Array, a
 	if columns, err = datafile.Take(columns, p.Rows); err == nil {
 		err = f.Write(columns...)
 	}
-	if err != nil || large && f.File.Size+f.Buffered() < s.stored.TargetFileSize() && f.File.Rows < math.MaxInt32 {
+	if err != nil || (large && f.File.Size+f.Buffered() < s.stored.TargetFileSize() && f.File.Rows < math.MaxInt32) {
 		return err
 	}
 	delete(s.files, key)

@@ -236,7 +236,7 @@ func (w *writer) seal(o *output) error {
 func (w *writer) ChangeSchema(ctx context.Context, input int, change *record.SchemaChange) error {
 	defer context.AfterFunc(ctx, w.cancel)()
 	s, o := w.inputs[input], w.outputs[input]
-	if len(change.Changes) == 0 || s.opts.Given(evolutionKey) && !s.opts.Bool(evolutionKey) {
+	if len(change.Changes) == 0 || (s.opts.Given(evolutionKey) && !s.opts.Bool(evolutionKey)) {
 		return nil
 	}
 	if err := w.reload(ctx, o, func(e *table.Edit) error { return s.alter(e).follow(w.task.JobID, change) }); err != nil {
@@ -270,7 +270,7 @@ func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.
 		if err := w.seal(o); err != nil {
 			return nil, o.fail(err)
 		}
-		if o.steps != nil || first && o.Deletes() { // an empty input also replaces the old rows
+		if o.steps != nil || (first && o.Deletes()) { // an empty input also replaces the old rows
 			data, err := json.Marshal(commit{Stream: streamOf(w.task), Checkpoint: barrier.Checkpoint, Time: w.task.Now().UnixMilli(), Steps: o.steps})
 			if err != nil {
 				return nil, err

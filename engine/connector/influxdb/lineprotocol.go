@@ -48,7 +48,7 @@ func checkUnquoted(text []byte) error {
 		return advice.Errorf("it is empty")
 	}
 	for i, c := range text {
-		if c == '\n' || c == '\\' && (i+1 == len(text) || strings.IndexByte(inFieldKey, text[i+1]) >= 0) {
+		if c == '\n' || (c == '\\' && (i+1 == len(text) || strings.IndexByte(inFieldKey, text[i+1]) >= 0)) {
 			return advice.Errorf("it has a line break, or a backslash at its end or before a comma, space, quote or equals sign")
 		}
 	}

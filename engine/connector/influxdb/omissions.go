@@ -34,7 +34,7 @@ func (s *source) omissions(ctx context.Context, log *slog.Logger) (found []repor
 	}
 	q := s.statement
 	for name, stored := range types {
-		if len(stored) > 1 && (q.untyped[name] || q.wildcard && s.table.Index(name) >= 0) {
+		if len(stored) > 1 && (q.untyped[name] || (q.wildcard && s.table.Index(name) >= 0)) {
 			found = append(found, report.Difference{Code: report.ValuesChanged, Column: name, Example: strings.Join(stored, ", "),
 				Cause:  "a field has several types, and the query omits or converts the values of all but one",
 				Remedy: "select each with ::TYPE"})

@@ -101,7 +101,7 @@ func TestPropertiesWithoutEffect(t *testing.T) {
 		{"source", `schema.registry.url = "http://registry:8081", basic.auth.user.info = "a:b"`, ""},
 	} {
 		_, warnings, err := connectionWith(t, c.kind, "bootstrap.servers = a\nkafka.config { "+c.config+" }")
-		if err != nil || len(warnings) > 1 || c.want == "" && len(warnings) > 0 || !strings.Contains(strings.Join(warnings, "\n"), c.want) {
+		if err != nil || len(warnings) > 1 || (c.want == "" && len(warnings) > 0) || !strings.Contains(strings.Join(warnings, "\n"), c.want) {
 			t.Errorf("%s: %q, %v; not %q", c.config, warnings, err, c.want)
 		}
 	}

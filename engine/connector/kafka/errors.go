@@ -268,7 +268,7 @@ func tail(text, mark string) string { return text[strings.LastIndex(text, mark)+
 // shellWord quotes a name for a command line if it needs that.
 func shellWord(name string) string {
 	if strings.ContainsFunc(name, func(r rune) bool {
-		isLetter := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
+		isLetter := (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z')
 		isDigit := r >= '0' && r <= '9'
 		return !(isLetter || isDigit || strings.ContainsRune("._-:@", r))
 	}) {

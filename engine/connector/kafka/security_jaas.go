@@ -71,7 +71,7 @@ func jaasWords(text string) (words []string, err error) {
 		case strings.IndexByte(jaasSpace, ch) >= 0:
 			before := strings.TrimRight(text[:i], jaasSpace)
 			after := strings.TrimLeft(text[i:], jaasSpace)
-			if strings.HasPrefix(after, "=") || strings.HasSuffix(before, "=") && strings.Count(word.String(), "=") == 1 {
+			if strings.HasPrefix(after, "=") || (strings.HasSuffix(before, "=") && strings.Count(word.String(), "=") == 1) {
 				continue // key = value
 			}
 			end()

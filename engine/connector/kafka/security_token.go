@@ -41,7 +41,7 @@ func (c *connection) tokens(job plugin.Job, module loginModule) (sasl.Mechanism,
 		c.user = "<subject of the token>"
 		return tokenFile(job, address.Path, module.extensions), nil
 	}
-	if err != nil || address.Host == "" || address.Scheme != "http" && address.Scheme != "https" {
+	if err != nil || address.Host == "" || (address.Scheme != "http" && address.Scheme != "https") {
 		return nil, c.config.problem(key, "", "it must be the http or https URL of the token endpoint, or the file URL of a token")
 	}
 	credentials := clientcredentials.Config{TokenURL: address.String(), AuthStyle: oauth2.AuthStyleInHeader,

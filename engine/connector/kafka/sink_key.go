@@ -31,7 +31,7 @@ func (c *columns) needsKey(opts *option.Values, format string) bool {
 // useRowKey makes the key of a change stream the key of its messages, and reports whether it has done so. A job that
 // began without must go on so: a key would move a row to another partition, ahead of its earlier changes.
 func (c *columns) useRowKey(ctx context.Context, job plugin.Job, table *record.Schema, format string) (bool, error) {
-	if changes := job.Captured || job.Streaming && slices.Contains(changeFormats, format); !changes {
+	if changes := job.Captured || (job.Streaming && slices.Contains(changeFormats, format)); !changes {
 		return false, nil
 	}
 	key, err := keys.Choose(ctx, job, table, keys.Sink{

@@ -65,7 +65,7 @@ func TestChangesOfARowStayInOnePartition(t *testing.T) {
 			}
 			got := g.messages(g.topic)
 			for _, m := range got {
-				if string(m.Key) != c.key || c.key != "" && m.Partition != got[0].Partition {
+				if string(m.Key) != c.key || (c.key != "" && m.Partition != got[0].Partition) {
 					t.Errorf("key %s in partition %d, want %s in %d", m.Key, m.Partition, c.key, got[0].Partition)
 				}
 			}

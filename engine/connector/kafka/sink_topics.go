@@ -109,7 +109,7 @@ func (t *topics) isFromRow(name string) bool {
 // narrow reduces the window to at most size bytes.
 func (t *topics) narrow(size int64) {
 	for {
-		if old := t.window.Load(); old != 0 && old <= size || t.window.CompareAndSwap(old, size) {
+		if old := t.window.Load(); (old != 0 && old <= size) || t.window.CompareAndSwap(old, size) {
 			return
 		}
 	}

@@ -69,7 +69,7 @@ func (e *encoding) encode(ctx context.Context, b *record.Batch) ([]kgo.Record, e
 	records := spareRecords.GetRecords(len(e.messages))
 	n, now := 0, time.Now()
 	for i := range e.messages {
-		if e.messages[i].Merged || e.s.tombstones && b.Kind(i) == record.UpdateBefore && e.sameKey(b, i) {
+		if e.messages[i].Merged || (e.s.tombstones && b.Kind(i) == record.UpdateBefore && e.sameKey(b, i)) {
 			continue
 		}
 		err := rejected[i]

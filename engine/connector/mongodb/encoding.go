@@ -159,7 +159,7 @@ func (s *sink) keepEncoding(ctx context.Context, task plugin.Task) error {
 		const text = "collection %s has native types, which nodes of 0.2.0 cannot write; upgrade all nodes"
 		return retry.Permanent(fmt.Errorf(text, s.Name))
 	}
-	s.target.native.Store(state == marked || state == absent && s.wantsNative())
+	s.target.native.Store(state == marked || (state == absent && s.wantsNative()))
 	if state == absent {
 		return nil
 	}

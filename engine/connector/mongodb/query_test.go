@@ -18,7 +18,7 @@ func TestQueriesMayUseTheNotationOfTheShell(t *testing.T) {
 		`{a: 1} {b: 2}`: "", `{a: 1 2}`: "", `{a: paid}`: "", `{a: 'x`: "", `[1]`: "", `null`: "", `7`: "", `{a: ObjectId(}`: "",
 	} {
 		doc, err := parseQuery(text)
-		if got, _ := bson.MarshalExtJSON(doc, false, false); (err != nil) != (want == "") || err == nil && string(got) != want {
+		if got, _ := bson.MarshalExtJSON(doc, false, false); (err != nil) != (want == "") || (err == nil && string(got) != want) {
 			t.Errorf("%s: got %s, %v", text, got, err)
 		}
 	}

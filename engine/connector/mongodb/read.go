@@ -127,7 +127,7 @@ func (s *Source) batches(ctx context.Context, c Client, t *table, b bounds, afte
 	rejected := map[int]error{}
 	flush := func() (err error) {
 		var token []byte
-		at := position{ID: last, Outgrown: earlier.Outgrown || growth != nil && growth.Table() != t.schema}
+		at := position{ID: last, Outgrown: earlier.Outgrown || (growth != nil && growth.Table() != t.schema)}
 		if s.reading.Followed && s.job.Has(release.FollowedReads) && !at.Outgrown { // release 0.2.0 takes the whole token for a bound of the index
 			at.Misfit = cmp.Or(earlier.Misfit, decoder.Misfit())
 		}

@@ -39,7 +39,7 @@ func parseAddress(uri string) (a address, _ error) {
 		a.login, a.hosts = a.hosts[:i], a.hosts[i+1:]
 	}
 	switch _, err := url.PathUnescape(a.login + "/" + a.path); {
-	case a.scheme != "mongodb" && a.scheme != "mongodb+srv" || a.hosts == "":
+	case (a.scheme != "mongodb" && a.scheme != "mongodb+srv") || a.hosts == "":
 		return a, errors.New("the URI must begin with mongodb:// or mongodb+srv:// and a host")
 	case err != nil || strings.Contains(a.path+a.parameters, "@"): // the driver's error would quote a part of the password
 		return a, errors.New("the characters % / ? and @ in a URI's password, names and parameters must be percent-encoded")

@@ -59,10 +59,10 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	if s.path, err = server.pathOf(opts); err != nil {
 		return nil, err
 	}
-	if opts.String("write_mode") == replaceWhole || !opts.Given("write_mode") && job.Captured { // a merge would keep the fields that the source has removed
+	if opts.String("write_mode") == replaceWhole || (!opts.Given("write_mode") && job.Captured) { // a merge would keep the fields that the source has removed
 		s.replace = slices.ContainsFunc(table.Columns, document.Completes)
 	}
-	s.replace = s.replace || bulk.Exclusive(job, opts) && opts.String("write_mode") != "merge"
+	s.replace = s.replace || (bulk.Exclusive(job, opts) && opts.String("write_mode") != "merge")
 	policy := retry.Outage(nil)
 	if opts.Given("retry.max") {
 		policy.Within, policy.Attempts = 0, int(opts.Int("retry.max"))+1
@@ -216,7 +216,7 @@ func (s *sink) encode(_ context.Context, task plugin.Task, b *record.Batch) (bul
 	if slices.ContainsFunc(b.Kinds, func(k record.RowKind) bool { return k != record.Insert }) {
 		s.changed.Store(true)
 	}
-	keyed := s.upserts || s.keys != nil && s.changed.Load()
+	keyed := s.upserts || (s.keys != nil && s.changed.Load())
 	to := s.destination.Load()
 	if to.reported.Swap(b.Schema) != b.Schema {
 		to.encoding.ReportTypes(task.Report, b.Schema, s.Name)
@@ -292,7 +292,7 @@ func (s *sink) appendFilter(dst []byte, doc bsoncore.Document) ([]byte, error) {
 	start, dst := bsoncore.AppendDocumentStart(dst)
 	for _, name := range s.keys {
 		v, err := doc.LookupErr(name)
-		if isID := name == document.ID && slices.ContainsFunc(s.table.Columns, document.Completes); err != nil || v.Type == bsoncore.TypeNull && !isID {
+		if isID := name == document.ID && slices.ContainsFunc(s.table.Columns, document.Completes); err != nil || (v.Type == bsoncore.TypeNull && !isID) {
 			return dst, advice.Errorf("the key %s must not be null", advice.Column(name))
 		}
 		equals := bsoncore.AppendValueElement(nil, "$eq", v)

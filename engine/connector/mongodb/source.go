@@ -99,7 +99,7 @@ func readingOf(opts *option.Values) (r Reading, err error) {
 		declared.Columns[0].Source = document.Whole
 	}
 	r.Declared = func(path record.TablePath) *record.Schema {
-		if declared == nil || opts.Given("collection") && declared.Path != scan.Table().Path {
+		if declared == nil || (opts.Given("collection") && declared.Path != scan.Table().Path) {
 			return declared
 		}
 		return declared.Named(path).Freeze()

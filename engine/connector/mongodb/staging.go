@@ -177,7 +177,7 @@ func (t *target) missingActions(ctx context.Context, c Client) ([]string, error)
 		r := p.Resource
 		allCollections := r.Collection != nil && *r.Collection == ""
 		inDatabase := r.DB != nil && (*r.DB == "" || *r.DB == t.path.Database)
-		if r.Any || allCollections && inDatabase {
+		if r.Any || (allCollections && inDatabase) {
 			missing = slices.DeleteFunc(missing, func(action string) bool {
 				return slices.Contains(p.Actions, action) || slices.Contains(p.Actions, "anyAction")
 			})

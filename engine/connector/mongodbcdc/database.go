@@ -105,7 +105,7 @@ func (db *database) End(ctx context.Context) (cdc.Offset, error) {
 func (*database) Reached(at, end cdc.Offset) bool {
 	a, _ := parsePosition(at) // Open reports an invalid one
 	b, _ := parsePosition(end)
-	return a.time > b.time || a.time == b.time && a.complete
+	return a.time > b.time || (a.time == b.time && a.complete)
 }
 
 // Exact returns false: a cursor sees the changes that are made while it is read.

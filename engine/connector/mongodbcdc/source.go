@@ -117,7 +117,7 @@ func grows(job plugin.Job, opts *option.Values) (bool, error) {
 		return false, opts.Problem(schemaChanges, "remove one of them",
 			"%s conflicts with schema-changes = %s in env", schemaChanges, job.SchemaChanges)
 	}
-	asked := opts.Bool(schemaChanges) || job.SchemaChanges != "" && job.SchemaChanges != schemachange.Ignore
+	asked := opts.Bool(schemaChanges) || (job.SchemaChanges != "" && job.SchemaChanges != schemachange.Ignore)
 	return asked && job.Has(release.DocumentForms) && !job.OldDefaults, nil
 }
 

@@ -51,7 +51,7 @@ func (a *alteration) apply(d *definition) error {
 		}
 	}
 	for i, c := range d.columns { // the job does not know what they are computed from
-		d.columns[i].changed = c.changed || c.generated && retyped
+		d.columns[i].changed = c.changed || (c.generated && retyped)
 	}
 	return a.err
 }
@@ -87,7 +87,7 @@ func (a *alteration) applyToColumns(d *definition) map[string]string {
 	for _, c := range a.declared {
 		var made column
 		switch old := before.find(c.old); {
-		case c.old == "" && (d.find(c.name) >= 0 || c.conditional && before.find(c.name) >= 0):
+		case c.old == "" && (d.find(c.name) >= 0 || (c.conditional && before.find(c.name) >= 0)):
 			continue
 		case c.old == "":
 			made = a.column(c, d.Collation)
@@ -122,7 +122,7 @@ func (a *alteration) applyToColumns(d *definition) map[string]string {
 // convert gives a column another collation, as CONVERT TO CHARACTER SET does. A text grows if its characters need more bytes.
 func (a *alteration) convert(c *record.Column, collation string) {
 	typ := typeOf(*c)
-	if !typ.characters() && !typ.enumerated() || c.Collation == "binary" {
+	if (!typ.characters() && !typ.enumerated()) || c.Collation == "binary" {
 		return
 	}
 	if i := slices.Index(texts, typ.name); i >= 0 {

@@ -57,7 +57,7 @@ func (l *log) watch(ctx context.Context, conn *sql.Conn, name record.TablePath, 
 	same := func(other watch) bool {
 		return other.table == w.table && other.deletes == w.deletes && slices.Equal(other.columns, w.columns)
 	}
-	if !w.deletes && w.columns == nil || a != nil && slices.ContainsFunc(a.watches, same) {
+	if (!w.deletes && w.columns == nil) || (a != nil && slices.ContainsFunc(a.watches, same)) {
 		return nil
 	}
 	if a == nil {
@@ -81,7 +81,7 @@ func (l *log) watch(ctx context.Context, conn *sql.Conn, name record.TablePath, 
 	for _, k := range keys {
 		updates := slices.ContainsFunc(k.Columns, func(column string) bool { return containsFold(w.columns, column) })
 		above := watch{table: w.table}
-		above.deletes = k.OnDelete == record.CascadeRows && w.deletes || k.OnDelete == record.SetNull && updates
+		above.deletes = (k.OnDelete == record.CascadeRows && w.deletes) || (k.OnDelete == record.SetNull && updates)
 		if k.OnUpdate != "" && updates {
 			above.columns = k.ParentColumns
 		}
@@ -114,7 +114,7 @@ func (l *log) checkAncestor(a mappedAncestor, e *event, how rowEvent, c cursor) 
 		deletes := how.kind == cdc.Delete && w.deletes
 		updates := how.kind == cdc.Update && w.columns != nil
 		isIncomplete := e.kind == partialUpdateEvent || e.cut
-		if deletes || updates && (isIncomplete || a.mayUpdate(w.columns, how, c)) {
+		if deletes || (updates && (isIncomplete || a.mayUpdate(w.columns, how, c))) {
 			l.cascaded(w.table)
 		}
 	}

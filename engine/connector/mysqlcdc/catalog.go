@@ -67,8 +67,8 @@ func (db *database) addFactsIn(ctx context.Context, conn *sql.Conn, tables []*re
 			}
 			x := &e.Indexes[len(e.Indexes)-1]
 			x.Hash = db.mariadb && x.Unique && r[4] == "HASH" && e.Engine != "memory"
-			x.Special = x.Special || r[2] == "" || r[4] != "BTREE" && !x.Hash
-			x.Prefix = x.Prefix || r[3] != "" && r[4] != "SPATIAL"
+			x.Special = x.Special || r[2] == "" || (r[4] != "BTREE" && !x.Hash)
+			x.Prefix = x.Prefix || (r[3] != "" && r[4] != "SPATIAL")
 			if r[2] != "" {
 				x.Columns = append(x.Columns, record.KeyColumn{Name: r[2], Sort: cmp.Or(map[string]string{"D": "DESC"}[r[5]], "ASC")})
 			}

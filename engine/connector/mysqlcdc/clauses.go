@@ -118,7 +118,7 @@ func (a *alteration) option(t *tokens) bool {
 // partitions takes the rest of the statement if that is about partitions, tablespaces or the order of rows.
 func (a *alteration) partitions(t *tokens) bool {
 	verb := t.peek()
-	if len(*t) < 2 || !(*t)[1].is("PARTITION", "BY", "TABLE") && !verb.is("DISCARD", "IMPORT") {
+	if len(*t) < 2 || (!(*t)[1].is("PARTITION", "BY", "TABLE") && !verb.is("DISCARD", "IMPORT")) {
 		return false
 	}
 	switch {

@@ -179,7 +179,7 @@ func (a *alteration) columnConstraint(c *declaration, t *tokens) bool {
 	case t.accept("REFERENCES"):
 		k := a.references(t)
 		k.Columns = []string{c.name}
-		if a.db.mariadb && a.db.atLeast("10.5.0") || a.db.isMySQL("9.0.0") {
+		if (a.db.mariadb && a.db.atLeast("10.5.0")) || a.db.isMySQL("9.0.0") {
 			a.addedKeys = append(a.addedKeys, k)
 		}
 		if a.db.mariadb { // MySQL ignores it
@@ -219,7 +219,7 @@ func (a *alteration) column(c declaration, collation string) column {
 		out.NotNull = true
 	}
 	out.Default = literal(c.value, out.Column)
-	null := c.value == nil || len(c.value) == 1 && c.value[0].is("NULL")
+	null := c.value == nil || (len(c.value) == 1 && c.value[0].is("NULL"))
 	defaultsToNull := null && !out.NotNull && !c.onUpdate
 	out.derived = !c.generated && !c.autoIncrement && (out.Default != nil || defaultsToNull)
 	return out
@@ -232,7 +232,7 @@ func literal(t tokens, c record.Column) any {
 	typ, value := typeOf(c), ""
 	takesNumbers := !typ.characters() && !typ.enumerated()
 	switch {
-	case len(t) == 1 && (t[0].kind == text || t[0].kind == number && takesNumbers):
+	case len(t) == 1 && (t[0].kind == text || (t[0].kind == number && takesNumbers)):
 		value = t[0].text
 	case len(t) == 2 && t[0].is("-") && t[1].kind == number && c.Type.Kind.Numeric():
 		value = "-" + t[1].text
@@ -247,7 +247,7 @@ func literal(t tokens, c record.Column) any {
 	digits := plainNumber.FindStringSubmatch(value)
 	exact := false
 	switch kind := c.Type.Kind; {
-	case kind == record.Boolean && (value == "0" || value == "1"), err == nil && (kind.Integer() && !typ.is("year") || kind == record.Decimal):
+	case kind == record.Boolean && (value == "0" || value == "1"), err == nil && ((kind.Integer() && !typ.is("year")) || kind == record.Decimal):
 		return n
 	case kind == record.Decimal:
 		exact = digits != nil && len(digits[1]) <= c.Type.Scale
@@ -259,7 +259,7 @@ func literal(t tokens, c record.Column) any {
 	case typ.characters():
 		exact = !strings.Contains(value, "\x00") && (!typ.is("char") || !strings.HasSuffix(value, " "))
 	case typ.enumerated():
-		exact = slices.Contains(typ.members, value) || typ.is("set") && value == ""
+		exact = slices.Contains(typ.members, value) || (typ.is("set") && value == "")
 	case typ.is("date", "datetime"):
 		layout := map[string]string{"date": time.DateOnly, "datetime": time.DateTime}[typ.name]
 		at, err := time.Parse(layout, value)

@@ -58,7 +58,7 @@ func (l *log) withoutRows(ctx context.Context, st *statement) error {
 	captured := func(database string) bool {
 		return l.databases[l.db.key(record.TablePath{Database: database}).Database]
 	}
-	if len(l.tables) == 0 || st.databases != nil && !slices.ContainsFunc(st.databases, captured) {
+	if len(l.tables) == 0 || (st.databases != nil && !slices.ContainsFunc(st.databases, captured)) {
 		return nil
 	}
 	const cause = "because a session used binlog_format = STATEMENT or MIXED; run SET GLOBAL binlog_format = 'ROW' on the server"
@@ -75,7 +75,7 @@ func (l *log) withoutRows(ctx context.Context, st *statement) error {
 				advice.AboutSetup(fmt.Errorf("the log has a statement (%s) on table %s that the job does not understand, at %s",
 					st.verb, t.schema.Table(), l.at.place())))
 		}
-		if st.action != changesRows || st.databases == nil && !captured(name.Database) {
+		if st.action != changesRows || (st.databases == nil && !captured(name.Database)) {
 			continue
 		}
 		indirect, asked := l.indirect[name]

@@ -169,7 +169,7 @@ func (d *definition) findIndex(name string) int {
 }
 
 // unlisted reports whether a record.Schema has no place for the index.
-func (x index) unlisted() bool { return x.Special || x.Hash || x.Prefix && !x.Unique }
+func (x index) unlisted() bool { return x.Special || x.Hash || (x.Prefix && !x.Unique) }
 
 func (x index) names() (out []string) {
 	for _, c := range x.Columns {

@@ -153,7 +153,7 @@ func (r *events) read(from io.Reader, checksum int) (*event, error) {
 	if r.limit.Refuses(int64(n)) && e.mayBeCut() {
 		return e, e.readBeginning(from, n)
 	}
-	if cap(r.buf) < n || cap(r.buf) > maxKeptBuffer && n < maxKeptBuffer {
+	if cap(r.buf) < n || (cap(r.buf) > maxKeptBuffer && n < maxKeptBuffer) {
 		r.buf = make([]byte, n, max(n, 1<<14))
 	}
 	e.body = r.buf[:n]

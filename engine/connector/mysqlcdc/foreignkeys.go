@@ -165,7 +165,7 @@ func (l *log) followForeignKeys(ctx context.Context, st *statement) error {
 		return nil
 	}
 	a := &alteration{}
-	if st.action == createsTable && st.like.Table == "" || st.action == altersTable {
+	if (st.action == createsTable && st.like.Table == "") || st.action == altersTable {
 		a = l.db.alterationOf(st)
 	}
 	for _, t := range l.tables {

@@ -238,7 +238,7 @@ func (db *database) defaultCollation(ctx context.Context, name string, at offset
 	changed := false
 	if err == nil {
 		_, err = db.scoutAhead(ctx, at, func(st *statement) bool {
-			changed = (st.action == altersDatabase && !st.conditional || st.action == dropsDatabase) && st.tables[0].Database == name
+			changed = ((st.action == altersDatabase && !st.conditional) || st.action == dropsDatabase) && st.tables[0].Database == name
 			return !changed
 		})
 	}

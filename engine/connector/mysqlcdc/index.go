@@ -88,7 +88,7 @@ func (a *alteration) constraint(t *tokens) bool {
 func (a *alteration) applyToIndexes(d *definition, renamed map[string]string) {
 	var kept []index
 	for _, x := range d.indexes {
-		if containsFold(a.droppedIndexes, x.Name) || x.Unique && containsFold(a.droppedConstraints, x.Name) {
+		if containsFold(a.droppedIndexes, x.Name) || (x.Unique && containsFold(a.droppedConstraints, x.Name)) {
 			continue
 		}
 		x.Name = cmp.Or(a.renamedIndexes[strings.ToLower(x.Name)], x.Name)
@@ -128,7 +128,7 @@ func (a *alteration) addIndex(d *definition, x newIndex) {
 		}
 		c := d.columns[at]
 		x.Columns[i].Name = c.Name
-		x.Prefix = x.Prefix || x.lengths[i] > 0 && (c.Length == nil || x.lengths[i] < *c.Length)
+		x.Prefix = x.Prefix || (x.lengths[i] > 0 && (c.Length == nil || x.lengths[i] < *c.Length))
 	}
 	name := "functional_index"
 	if len(x.Columns) > 0 {

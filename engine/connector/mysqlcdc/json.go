@@ -133,7 +133,7 @@ func jsonContainer(dst []byte, kind byte, b []byte, depth int) ([]byte, error) {
 		}
 		alwaysInline := kind == jsonLiteral || kind == jsonInt16 || kind == jsonUint16
 		inlineIfLarge := kind == jsonInt32 || kind == jsonUint32
-		isInline := alwaysInline || size == 4 && inlineIfLarge
+		isInline := alwaysInline || (size == 4 && inlineIfLarge)
 		if !isInline {
 			at := int(littleUint(value))
 			if at > len(b) {
@@ -179,7 +179,7 @@ func jsonFloat(dst []byte, f float64) []byte {
 	mantissa, exponent, _ := strings.Cut(strconv.FormatFloat(f, 'e', -1, 64), "e")
 	n, _ := strconv.Atoi(exponent)
 	digits := len(strings.Replace(strings.TrimPrefix(mantissa, "-"), ".", "", 1))
-	if n >= 15 && digits <= n+1 || n < -15 {
+	if (n >= 15 && digits <= n+1) || n < -15 {
 		return append(append(append(dst, mantissa...), 'e'), strconv.Itoa(n)...)
 	}
 	from := len(dst)

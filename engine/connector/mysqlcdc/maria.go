@@ -77,7 +77,7 @@ func inet6Text(b []byte) string {
 	switch {
 	case longest == 0:
 		return strings.Join(groups, ":")
-	case gap == 0 && (longest == 6 || longest == 5 && groups[5] == "ffff"):
+	case gap == 0 && (longest == 6 || (longest == 5 && groups[5] == "ffff")):
 		groups = append(groups[:6], netip.AddrFrom4([4]byte(b[12:])).String())
 	}
 	return strings.Join(groups[:gap], ":") + "::" + strings.Join(groups[gap+longest:], ":")

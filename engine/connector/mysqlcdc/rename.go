@@ -33,7 +33,7 @@ func (db *database) identify(t *record.Schema) string { return db.aliasOf(t).Nam
 
 // followNames reports the new names that a statement gives to the tables of the job.
 func (l *log) followNames(st *statement) {
-	if !l.db.findsTables || len(st.moves) == 0 && st.action != createsTable && st.action != dropsTables {
+	if !l.db.findsTables || (len(st.moves) == 0 && st.action != createsTable && st.action != dropsTables) {
 		return
 	}
 	for _, t := range l.tables {
@@ -55,7 +55,7 @@ func (l *log) followNames(st *statement) {
 // nameAfter returns the name that a table has after the statement. own is its name in the job, and at its name before the
 // statement. The result is own if the table is dropped, or if another one takes that name.
 func (st *statement) nameAfter(own, at record.TablePath) record.TablePath {
-	if st.action == createsTable && st.tables[0] == own || st.action == dropsTables && slices.Contains(st.tables, at) {
+	if (st.action == createsTable && st.tables[0] == own) || (st.action == dropsTables && slices.Contains(st.tables, at)) {
 		return own
 	}
 	for _, m := range st.moves {

@@ -46,7 +46,7 @@ func (db *database) settle(ctx context.Context, conn *sql.Conn) (from offset, er
 	ending := parseGTIDs(owner.ReplaceAllString(owned, ""), false)
 	for ending != nil {
 		done, err := db.executed(ctx, conn)
-		if set := parseGTIDs(done, false); err != nil || set != nil && set.Contain(ending) {
+		if set := parseGTIDs(done, false); err != nil || (set != nil && set.Contain(ending)) {
 			return from, err
 		}
 		if err := clock.Sleep(ctx, time.Millisecond); err != nil {

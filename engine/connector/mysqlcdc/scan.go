@@ -123,7 +123,7 @@ func after(s string, from int, what string) int {
 func scanQuoted(s string, from int, sqlMode uint64) (token, int) {
 	quote := s[from]
 	t := token{kind: text}
-	if quote == '`' || quote == '"' && sqlMode&ansiQuotes != 0 {
+	if quote == '`' || (quote == '"' && sqlMode&ansiQuotes != 0) {
 		t.kind = quoted
 	}
 	var b strings.Builder

@@ -24,7 +24,7 @@ func (l *log) describe(ctx context.Context, e *event) error {
 	t := l.named[l.db.key(path)]
 	l.maps[id] = t
 	l.mapAncestor(id, path, rest)
-	if t == nil || t.raw != nil && bytes.Equal(t.raw, rest.b) {
+	if t == nil || (t.raw != nil && bytes.Equal(t.raw, rest.b)) {
 		return nil
 	}
 	raw := bytes.Clone(rest.b)
@@ -155,7 +155,7 @@ func (t *table) fit(ctx context.Context, db *database, m *tableMap) error {
 		if !m.signed {
 			t.unsigned[at] = typ.unsigned
 		}
-		if c.Type.Kind != record.String || !slices.Contains(textTypes, f.kind) && f.members == nil {
+		if c.Type.Kind != record.String || (!slices.Contains(textTypes, f.kind) && f.members == nil) {
 			continue
 		}
 		var err error

@@ -175,7 +175,7 @@ func (db *database) Begin(ctx context.Context, conn *sql.Conn, table string) (st
 			return "", err
 		}
 		now, err := db.executed(ctx, conn)
-		if err != nil || ending == "" && now == o.gtids {
+		if err != nil || (ending == "" && now == o.gtids) {
 			return string(o.text()), err
 		}
 		if try >= attempts {

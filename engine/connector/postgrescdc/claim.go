@@ -73,7 +73,7 @@ ORDER BY age(d.xmin) DESC`
 			return owner, nil, db.conn.Failed(err, ask)
 		}
 		for line := range strings.SplitSeq(comment, "\n") {
-			if c := parseClaim(line); c.slot == db.slot || own && c.job != "" && c.slot == "" {
+			if c := parseClaim(line); c.slot == db.slot || (own && c.job != "" && c.slot == "") {
 				owner = c
 			} else if own {
 				others = append(others, line)

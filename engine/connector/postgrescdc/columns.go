@@ -65,7 +65,7 @@ func (d definition) origins(columns []attribute) (out []int, byName bool) {
 		if a.Number == 0 {
 			out[i] = named
 		}
-		byName = byName || named >= 0 && named != out[i]
+		byName = byName || (named >= 0 && named != out[i])
 	}
 	for i := 0; byName && i < len(columns); i++ {
 		out[i] = d.schema.Index(columns[i].Name)
@@ -139,7 +139,7 @@ func (d definition) kept(c *change, from int, a *attribute, e *entry) (record.Co
 	case slices.ContainsFunc(was.Members, func(m uint32) bool { return !slices.Contains(is.Members, m) }):
 		c.note(rewrites, fmt.Sprintf("a value or a field of the type of column %s was changed", a.Name))
 	}
-	if retyped || was.Type != 0 && was.Collation != is.Collation {
+	if retyped || (was.Type != 0 && was.Collation != is.Collation) {
 		out = d.column(a)
 		c.steps = append(c.steps, record.ColumnChange{Kind: record.ModifyColumn, OldName: a.Name, Column: out})
 	}
@@ -151,7 +151,7 @@ func (d definition) kept(c *change, from int, a *attribute, e *entry) (record.Co
 func (d definition) rewritten(e *entry) bool {
 	return e == nil || slices.ContainsFunc(e.Parts, func(p part) bool {
 		i, known := d.part(p.OID)
-		return known && d.Parts[i].File != p.File || !known && p.File != 0 && p.File != p.OID
+		return (known && d.Parts[i].File != p.File) || (!known && p.File != 0 && p.File != p.OID)
 	})
 }
 

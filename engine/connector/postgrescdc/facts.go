@@ -151,7 +151,7 @@ func factsOf(t *record.Schema, e *entry) facts {
 
 // declares reports whether a column has the type.
 func (t *dataType) declares(c record.Column) bool {
-	return c.Source == t.Source || t.Domain != "" && c.Source == t.Domain
+	return c.Source == t.Source || (t.Domain != "" && c.Source == t.Domain)
 }
 
 func (a *attribute) facts() columnFacts {
@@ -171,7 +171,7 @@ func (f *facts) adopt(e *entry) {
 		f.join(e)
 	}
 	lacksTable := e.Publication.Member == ""
-	f.Unidentified = e.unidentified() || f.Unidentified && lacksTable
+	f.Unidentified = e.unidentified() || (f.Unidentified && lacksTable)
 	if why := e.obstacle(); why != "" || !f.Unidentified {
 		f.Obstacle = why
 	}

@@ -203,7 +203,7 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 		grant := "GRANT SELECT ON " + name + " TO " + quoted(i.db.user)
 		i.SolvedBy(grant).Reject("username", grant, "user %s may not read table %s", i.db.user, name)
 	case i.defers(t, e) && (h == nil || e.Publication.Member == ""): // the job's log and the state of the table say so
-	case t.PrimaryKey == nil && (h == nil || !cdc.AcceptsKeyless(i.Options) && !e.adaptable):
+	case t.PrimaryKey == nil && (h == nil || (!cdc.AcceptsKeyless(i.Options) && !e.adaptable)):
 		i.Keyless(option, name, t)
 	case t.PrimaryKey != nil && f.identity != "f" && slices.ContainsFunc(t.PrimaryKey.Columns, func(c string) bool { return !slices.Contains(f.identified, c) }):
 		i.SolvedBy(setFull).Reject(option, identify, "the log does not have the key (%s) of rows that are changed in table %s", strings.Join(t.PrimaryKey.Columns, ", "), name)

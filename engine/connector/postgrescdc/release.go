@@ -120,7 +120,7 @@ func (db *database) drop(ctx context.Context, conn *sql.Conn) error {
 		return err
 	}
 	owner, _, err := db.owner(ctx, conn)
-	if err != nil || owns && owner.job != db.job { // a job cannot mark a publication of somebody else
+	if err != nil || (owns && owner.job != db.job) { // a job cannot mark a publication of somebody else
 		return err
 	}
 	if err := db.dropLeftoverSlot(ctx, conn); err != nil || !owns || db.publication.name != db.slot { // one with a name of its own may have other readers

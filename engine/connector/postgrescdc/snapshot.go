@@ -43,7 +43,7 @@ func (db *database) Contains(snapshot string) (func(t *cdc.Transaction) bool, er
 	xmin, xmax := bounds[0], bounds[1]
 	return func(t *cdc.Transaction) bool {
 		n := xmax + uint64(int64(int32(uint32(t.Number)-uint32(xmax)))) // the log has only the lower half of the number
-		return n < xmin || n < xmax && !running[n]
+		return n < xmin || (n < xmax && !running[n])
 	}, nil
 }
 

@@ -93,7 +93,7 @@ func (r *receiver) query(from, to int) error {
 	for i, e := range entries {
 		t := &tables[i]
 		t.sees = sees
-		if !reflect.DeepEqual(t.entry, e) || t.due == 0 && r.s.db.reminderDue(t.schema) {
+		if !reflect.DeepEqual(t.entry, e) || (t.due == 0 && r.s.db.reminderDue(t.schema)) {
 			t.entry = e
 			t.dirty = true
 		}
@@ -177,7 +177,7 @@ func (r *receiver) schedule() error {
 			return err
 		}
 		e := t.entry
-		logIsComplete := e == nil || e.unidentified() || e.Publication.Member != "" && len(r.s.db.gaps(t.schema, e)) == 0
+		logIsComplete := e == nil || e.unidentified() || (e.Publication.Member != "" && len(r.s.db.gaps(t.schema, e)) == 0)
 		if logIsComplete && !t.atCatalog(e, nil).leadsFrom(t.definition) {
 			continue
 		}
@@ -223,7 +223,7 @@ func (r *receiver) catchUp(table int) error {
 		}
 		gaps = append(gaps, gap{text: fmt.Sprintf("the log lacks the changes of table %s", quoted(t.schema.Path.Schema, t.schema.Path.Table)), help: err.Error()})
 	}
-	if len(gaps) > 0 && (db.mirror || e.Publication.Member == "" && !t.isTable(e.OID)) {
+	if len(gaps) > 0 && (db.mirror || (e.Publication.Member == "" && !t.isTable(e.OID))) {
 		r.add(cdc.Event{Kind: cdc.Broken, Table: table, Err: advice.AboutSetup(errors.New(gaps[0].String()))})
 		return nil
 	}
@@ -368,7 +368,7 @@ func (r *receiver) redefine(id uint32, k *knownRelation) error {
 func (r *receiver) partition(table int, oid uint32) error {
 	t := &r.tables[table]
 	at, known := t.part(oid)
-	if known || t.entry != nil && t.entry.Kind != "p" {
+	if known || (t.entry != nil && t.entry.Kind != "p") {
 		return nil
 	}
 	c := &change{definition: t.definition}
@@ -387,7 +387,7 @@ func (r *receiver) truncated(table int) error {
 		a := e.attribute(c.Number)
 		return a == nil || a.Stamp != c.Stamp
 	}
-	if e.Kind != "p" && e.Publication.ByTable || e.Last != t.Last || slices.ContainsFunc(t.Columns, isAltered) {
+	if (e.Kind != "p" && e.Publication.ByTable) || e.Last != t.Last || slices.ContainsFunc(t.Columns, isAltered) {
 		return nil
 	}
 	c := &change{definition: t.definition}

@@ -28,7 +28,7 @@ func propertiesOf(d *amqp.Delivery, format string) (p properties, some bool) {
 		Timestamp: d.Timestamp, Type: d.Type, UserId: d.UserId, AppId: d.AppId}
 	delete(p.Headers, "x-delivery-count") // which a quorum queue adds
 	delete(p.Headers, loopHeader)
-	return p, p.matter() || p.ContentType != "" && p.ContentType != contentTypes[format]
+	return p, p.matter() || (p.ContentType != "" && p.ContentType != contentTypes[format])
 }
 
 // matter reports whether there are properties besides the content type, which the sink sets by itself.

@@ -146,7 +146,7 @@ func (r *reader) maySubscribe(queue amqp.Queue) bool {
 		return false
 	}
 	kind := r.session.typeOf(queue.Name)
-	if kind == streamQueue || r.browsing && r.source.browseQuorum {
+	if kind == streamQueue || (r.browsing && r.source.browseQuorum) {
 		return false
 	}
 	autoDelete, known := r.session.autoDelete(queue.Name, r.source.flags.durable)

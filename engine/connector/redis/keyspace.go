@@ -29,7 +29,7 @@ var globEscaper = strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`
 
 // keyspaceOf returns nil unless each row has a key of its own, and a fixed prefix tells these keys from others.
 func keyspaceOf(s *server, l layout, table *record.Schema) *keyspace {
-	keyPerRow := l.kind == "string" || l.kind == "hash" && l.field == nil
+	keyPerRow := l.kind == "string" || (l.kind == "hash" && l.field == nil)
 	if !keyPerRow || len(l.key) < 2 || l.key[0] == "" {
 		return nil
 	}

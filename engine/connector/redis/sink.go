@@ -92,7 +92,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	if err := cmp.Or(err, out.Init(job, opts, out.facts())); err != nil {
 		return nil, err
 	}
-	namesColumns := l.kind == "hash" || l.value == nil && opts.String("format") == "json"
+	namesColumns := l.kind == "hash" || (l.value == nil && opts.String("format") == "json")
 	if out.keys != nil && namesColumns && l.expire == nil {
 		return readableSink{out}, nil
 	}

@@ -59,7 +59,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (_ plug
 		s.table, s.valueColumn = table, opts.String("single_field_name")
 		s.namesOthers = table != nil && table.Index(scan.OtherFields) >= 0
 		name := cmp.Or(opts.String("key_field_name"), map[string]string{"hash": "hash_key"}[s.kind], "key")
-		if opts.Bool("read_key_enabled") || s.kind == "hash" && table != nil && table.Index(name) >= 0 {
+		if opts.Bool("read_key_enabled") || (s.kind == "hash" && table != nil && table.Index(name) >= 0) {
 			s.keyColumn = name
 		}
 	}
@@ -147,7 +147,7 @@ func (s *source) readKeys(c conn, keys []string, out *scan.Output) (otherTypes i
 
 // elements reads a collection in pieces, so that a large one does not block the server.
 func (s *source) elements(c conn, key string, size int, each func([]string) error) error {
-	if s.kind == "list" || s.kind == "zset" && size <= s.count {
+	if s.kind == "list" || (s.kind == "zset" && size <= s.count) {
 		for from := 0; from < size; from += s.count {
 			values, err := redis.Strings(c.Do(map[string]string{"list": "LRANGE", "zset": "ZRANGE"}[s.kind], key, from, from+s.count-1))
 			if err = cmp.Or(err, each(values)); err != nil || size <= s.count {

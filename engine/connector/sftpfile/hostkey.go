@@ -107,7 +107,7 @@ var shown sync.Map
 func (h *hostKeys) check(address string, remote net.Addr, key ssh.PublicKey) error {
 	is := ssh.FingerprintSHA256(key)
 	if h.key != nil || h.fingerprint != "" {
-		if h.fingerprint == is || h.key != nil && string(h.key.Marshal()) == string(key.Marshal()) {
+		if h.fingerprint == is || (h.key != nil && string(h.key.Marshal()) == string(key.Marshal())) {
 			return nil
 		}
 		return h.opts.Problem(hostKey, "the key of this server", "%s has a different host key: %s", address, is)

@@ -207,7 +207,7 @@ func TestContract(t *testing.T) {
 		return
 	}
 	u, err := url.Parse(*ownServer)
-	if err != nil || u.Scheme != "doris" && u.Scheme != "starrocks" {
+	if err != nil || (u.Scheme != "doris" && u.Scheme != "starrocks") {
 		t.Fatal("-server needs a URL that starts with doris:// or starrocks://")
 	}
 	c := cluster{product: map[string]string{"doris": "Doris", "starrocks": "StarRocks"}[u.Scheme], user: u.User.Username(), database: fmt.Sprint("seikan_contract_", time.Now().Unix()),

@@ -90,7 +90,7 @@ func (s *server) nested(base, members string) (fit.Column, bool) {
 		}
 	}
 	unsupported := func(c fit.Column) bool { return c.Type.Kind == record.Null }
-	if children == nil || base == "map" && len(children) != 2 || slices.ContainsFunc(children, unsupported) {
+	if children == nil || (base == "map" && len(children) != 2) || slices.ContainsFunc(children, unsupported) {
 		return fit.Column{}, false
 	}
 	return fit.Nested(map[string]record.Kind{"array": record.Array, "map": record.Map, "struct": record.Row}[base], children...), true

@@ -58,7 +58,7 @@ func (p *product) encode(w io.Writer, l warehouse.Load, marked bool, stored stor
 			deleted := b.Kind(row) == record.Delete
 			for i, c := range columns {
 				out = append(out, names[i]...)
-				if values[i].IsNull(row) || deleted && c.Accepts != nil && !c.Accepts(values[i], row) {
+				if values[i].IsNull(row) || (deleted && c.Accepts != nil && !c.Accepts(values[i], row)) {
 					out = append(out, cmp.Or(stored[cell{batch, row, i}], absent(c))...)
 				} else {
 					out = printers[i](out, row)

@@ -30,7 +30,7 @@ func (p *product) readSettings(opts *option.Values, input *record.Schema) (setti
 	for _, pair := range opts.Properties(p.headersKey) {
 		switch name := strings.ToLower(pair.Key); {
 		case slices.Contains(framingHeaders, name):
-			positional = positional || name == "format" && strings.EqualFold(pair.Value, "csv")
+			positional = positional || (name == "format" && strings.EqualFold(pair.Value, "csv"))
 		case slices.Contains(reservedHeaders, name):
 			opts.Warn(opts.Problem(p.headersKey, "", "the header %s is ignored", name))
 		case name == "jsonpaths", name == "json_root":
@@ -43,7 +43,7 @@ func (p *product) readSettings(opts *option.Values, input *record.Schema) (setti
 	}
 	if list, given := out["columns"]; given {
 		fields := inputNames(input, slices.DeleteFunc(splitNames(list), func(item string) bool { return item == p.deleteMarker || strings.Contains(item, "=") }))
-		if len(input.Columns) > 0 && (fields == nil || positional && !slices.Equal(fields, input.Names())) { // see plugin.Scheme.Typed
+		if len(input.Columns) > 0 && (fields == nil || (positional && !slices.Equal(fields, input.Names()))) { // see plugin.Scheme.Typed
 			return nil, opts.Problem(p.headersKey, "", "columns must name the input's columns; rename them with a transform")
 		}
 	}

@@ -72,7 +72,7 @@ func (s *server) call(ctx context.Context, r request) (a answer, err error) {
 		switch status := response.StatusCode; {
 		case status == http.StatusTemporaryRedirect || status == http.StatusPermanentRedirect:
 			next, err := endpoint.ParseURL(loginInURL.ReplaceAllString(response.Header.Get("Location"), "//"))
-			if err != nil || node.Scheme == "https" && next.Scheme != "https" {
+			if err != nil || (node.Scheme == "https" && next.Scheme != "https") {
 				return a, retry.Permanent(advice.Errorf(
 					"the redirect is invalid or leads from HTTPS to HTTP; check the proxy, or connect to the backends directly"))
 			}

@@ -103,7 +103,7 @@ func TestWrongMessagesAreRejectedAlone(t *testing.T) {
 		`{"id":1,"name":"a","tags":["b"]}`,
 	}
 	for i, line := range want {
-		if !strings.HasPrefix(got[i], line) || line == "" && got[i] != "" {
+		if !strings.HasPrefix(got[i], line) || (line == "" && got[i] != "") {
 			t.Errorf("message %d\n got %s\nwant %s", i, got[i], line)
 		}
 	}

@@ -95,7 +95,7 @@ func (r *rangeReader) load() error {
 	if least := r.top.least(); least > 0 {
 		most = int64(len(r.plain) / least)
 	}
-	if rows < 0 || rows > most || rows == 0 && len(r.plain) > 0 {
+	if rows < 0 || rows > most || (rows == 0 && len(r.plain) > 0) {
 		return fmt.Errorf("the file is damaged: %d bytes cannot be %d rows", len(r.plain), rows)
 	}
 	r.block.reset(r.plain)

@@ -123,7 +123,7 @@ func TestTruncatedFileIsAnErrorUnlessABlockEnds(t *testing.T) {
 	t.Parallel()
 	data := sampleFile(t, "snappy")
 	for size := range data {
-		if bytes.HasSuffix(data[:size], data[len(data)-markerSize:]) || !nearMarker(data, size) && size%97 > 0 {
+		if bytes.HasSuffix(data[:size], data[len(data)-markerSize:]) || (!nearMarker(data, size) && size%97 > 0) {
 			continue
 		}
 		_, err := readFile(t, data[:size], columnartest.Whole, 0)

@@ -22,7 +22,7 @@ func registered(s *registry.Schema, declared *record.Schema) (registry.Layouts, 
 	if err != nil {
 		return nil, err
 	}
-	if value := n.envelope(); value != nil && (declared == nil || declared.Index("op") < 0 && declared.Index("after") < 0) {
+	if value := n.envelope(); value != nil && (declared == nil || (declared.Index("op") < 0 && declared.Index("after") < 0)) {
 		return single{&changes{layout{top: n}, value}}, nil
 	}
 	return single{&layout{top: n}}, nil

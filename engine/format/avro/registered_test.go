@@ -78,7 +78,7 @@ func expect(t *testing.T, got []string, want ...string) {
 		t.Fatalf("%d messages: %q", len(got), got)
 	}
 	for i, w := range want {
-		if !strings.Contains(got[i], w) || w == "" && got[i] != "" {
+		if !strings.Contains(got[i], w) || (w == "" && got[i] != "") {
 			t.Errorf("message %d\n got %s\nwant %s", i, got[i], w)
 		}
 	}

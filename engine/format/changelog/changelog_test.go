@@ -78,7 +78,7 @@ func check(t *testing.T, got []string, want ...string) {
 	t.Helper()
 	same := slices.EqualFunc(got, want, func(g, w string) bool {
 		start, cut := strings.CutSuffix(w, "…")
-		return g == w || cut && strings.HasPrefix(g, start)
+		return g == w || (cut && strings.HasPrefix(g, start))
 	})
 	if !same {
 		t.Errorf("got:\n%s\nwant:\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))

@@ -75,7 +75,7 @@ func (e *debeziumEvent) read(payload []byte) error {
 	hasSource := len(e.source) > 0 && e.source[0] == '{'
 	namesObjects := tables || (database && hasSource) // early versions have no tableChanges
 	e.ddl = e.op == nil && ddl && namesObjects
-	isMarker := e.op == nil && (heartbeat || status && transaction)
+	isMarker := e.op == nil && (heartbeat || (status && transaction))
 	isLogicalMessage := e.envelope() && string(e.op) == `"m"`
 	e.control = e.ddl || isMarker || isLogicalMessage
 	if hasSource && (e.ddl || e.envelope()) {

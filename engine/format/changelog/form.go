@@ -52,7 +52,7 @@ func (f form) differs(t record.Type) bool {
 	case t.Kind.Numeric():
 		return f.kind == unscaled || f.kind == bits
 	}
-	return t.Kind == record.String && f.kind != bits || t.Kind == record.Bytes
+	return (t.Kind == record.String && f.kind != bits) || t.Kind == record.Bytes
 }
 
 // append appends a value for a column of type t as the format json reads it. raw is a checked JSON value.
@@ -97,7 +97,7 @@ func (f form) appendNumber(dst, raw []byte, t record.Type) ([]byte, error) {
 	if t.Kind == record.Boolean && len(raw) == 1 && raw[0] <= '1' {
 		return appendBool(dst, raw[0] == '1'), nil
 	}
-	if f.kind == text || f.kind == plain || !t.Kind.Temporal() && t.Kind != record.String {
+	if f.kind == text || f.kind == plain || (!t.Kind.Temporal() && t.Kind != record.String) {
 		return append(dst, raw...), nil
 	}
 	n, ok := textvalue.ParseJSONInt(raw)

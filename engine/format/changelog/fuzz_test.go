@@ -49,7 +49,7 @@ func fuzz(f *testing.F, format plugin.MessageFormat, folder string) {
 
 // alike compares two results. Errors may have other words: a schema that is known from the message before is not parsed again.
 func alike(a, b string) bool {
-	return a == b || strings.HasPrefix(a, "0 error: ") && strings.HasPrefix(b, "0 error: ")
+	return a == b || (strings.HasPrefix(a, "0 error: ") && strings.HasPrefix(b, "0 error: "))
 }
 
 func FuzzDebezium(f *testing.F) { fuzz(f, Debezium{}, "debezium") }

@@ -78,7 +78,7 @@ func (s *tableSelection) match(name tableName) (qualified string, selected bool,
 		kind, only string
 		is         []byte
 	}{{"database", s.only.Database, name.database}, {"schema", s.only.Schema, name.schema}, {"table", s.only.Table, name.table}} {
-		if needed := part.only != "" || part.kind == "table" && s.pattern != nil; selected && needed && part.is == nil {
+		if needed := part.only != "" || (part.kind == "table" && s.pattern != nil); selected && needed && part.is == nil {
 			return "", false, advice.Errorf("the message does not name its %s, which %s needs",
 				advice.Plain(part.kind), advice.Option(tableFilter.Key))
 		}

@@ -110,7 +110,7 @@ func appendZoned(dst, raw []byte, t record.Type) []byte {
 	switch {
 	case bytes.HasPrefix(s, zeroDate):
 		return append(dst, "null"...)
-	case t.Kind == record.TimestampTZ || len(s) < 9 || s[len(s)-1] != 'Z' && !bytes.ContainsAny(s[8:], "+-"):
+	case t.Kind == record.TimestampTZ || len(s) < 9 || (s[len(s)-1] != 'Z' && !bytes.ContainsAny(s[8:], "+-")):
 	case t.Kind == record.Time && s[2] == ':':
 		if at, ok := textvalue.ParseInstant(append([]byte("1970-01-02T"), s...)); ok {
 			return appendInstant(dst, at, record.Time, record.Time)

@@ -93,7 +93,7 @@ func (d *tombstoneWarner) Decode(ctx context.Context, messages []plugin.Message)
 		Cause: "messages without a value (tombstones) are skipped, so deleted rows may stay in the target"}
 	for i := range messages {
 		m := &messages[i]
-		if len(m.Value) > 0 && !isTombstone(m.Value) || lastRow(out, i) >= 0 {
+		if (len(m.Value) > 0 && !isTombstone(m.Value)) || lastRow(out, i) >= 0 {
 			continue
 		}
 		gone := d.gone
@@ -116,7 +116,7 @@ func (d *tombstoneWarner) Decode(ctx context.Context, messages []plugin.Message)
 
 // goneKey returns the key of message i if it leaves no row in the target, as a delete or a change of another table does.
 func goneKey(messages []plugin.Message, rows plugin.Decoded, i int) []byte {
-	if row := lastRow(rows, i); row < 0 || rows.Kinds != nil && rows.Kinds[row] == record.Delete {
+	if row := lastRow(rows, i); row < 0 || (rows.Kinds != nil && rows.Kinds[row] == record.Delete) {
 		return messages[i].Key
 	}
 	return nil

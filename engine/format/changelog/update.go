@@ -28,7 +28,7 @@ func (c *changes) keyChanged(old, row, keys []byte) (bool, error) {
 			return nil
 		}
 		_, err := textvalue.JSONMembers(row, 0, func(other, now []byte) error {
-			changed = changed || bytes.Equal(name, other) && !bytes.Equal(value, now)
+			changed = changed || (bytes.Equal(name, other) && !bytes.Equal(value, now))
 			return nil
 		})
 		return err

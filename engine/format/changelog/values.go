@@ -96,7 +96,7 @@ func (v *values) append(dst, row []byte, form *rowForm) ([]byte, error) {
 		}
 		if column >= 0 {
 			next = column + 1
-			if form.differs[column] || row[at] == '{' || row[at] == '"' && bytes.HasPrefix(row[at+1:], zeroDate) {
+			if form.differs[column] || row[at] == '{' || (row[at] == '"' && bytes.HasPrefix(row[at+1:], zeroDate)) {
 				dst = append(dst, row[copied:at]...)
 				if dst, err = form.columns[column].append(dst, row[at:end], v.columns[column].Type); err != nil {
 					return dst, advice.Errorf("column %q: %w", advice.Column(v.columns[column].Name), err)

@@ -114,7 +114,7 @@ func FuzzGuess(f *testing.F) {
 			return
 		}
 		g := s.Guess()
-		if len(s.words) > MaxWords || len(g.Readings) == 0 || len(g.Readings) > maxReadings+1 || g.Sure && len(g.Readings) > 1 {
+		if len(s.words) > MaxWords || len(g.Readings) == 0 || len(g.Readings) > maxReadings+1 || (g.Sure && len(g.Readings) > 1) {
 			t.Fatalf("%d words: %+v", len(s.words), g)
 		}
 		for _, r := range g.Readings {

@@ -127,7 +127,7 @@ func (s *Sample) Guess() Guess {
 		if r.name == former.name {
 			lead -= sureMargin / 2
 		}
-		if r.name != best.name && (margin < sureMargin || lead < 0 && r.odd <= best.odd) {
+		if r.name != best.name && (margin < sureMargin || (lead < 0 && r.odd <= best.odd)) {
 			likely = append(likely, r)
 		}
 	}

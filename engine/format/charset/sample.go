@@ -85,10 +85,10 @@ func words(text []byte) iter.Seq[[]byte] {
 // inWord reports whether a byte is a letter, or may be a part of a character in some encoding.
 func inWord(text []byte, i int) bool {
 	c := text[i]
-	if c >= utf8.RuneSelf || 'a' <= c|0x20 && c|0x20 <= 'z' {
+	if c >= utf8.RuneSelf || ('a' <= c|0x20 && c|0x20 <= 'z') {
 		return true
 	}
-	mayTrail := '@' <= c && c <= '~' || '0' <= c && c <= '9'
+	mayTrail := ('@' <= c && c <= '~') || ('0' <= c && c <= '9')
 	return mayTrail && i > 0 && text[i-1] >= utf8.RuneSelf
 }
 

@@ -172,7 +172,7 @@ func newLz4Reader(r io.Reader) (io.Reader, error) {
 	}
 	r = io.MultiReader(bytes.NewReader(head[:n]), r)
 	// The magic numbers of a frame, a legacy frame and the sixteen skippable frames, little endian.
-	if s := string(head[:]); s == "\x04\x22\x4d\x18" || s == "\x02\x21\x4c\x18" || head[0]&0xf0 == 0x50 && s[1:] == "\x2a\x4d\x18" {
+	if s := string(head[:]); s == "\x04\x22\x4d\x18" || s == "\x02\x21\x4c\x18" || (head[0]&0xf0 == 0x50 && s[1:] == "\x2a\x4d\x18") {
 		return lz4.NewReader(r), nil
 	}
 	return &hadoopReader{in: r, decode: func(dst, src []byte) (int, error) { return lz4.UncompressBlock(src, dst) }}, nil

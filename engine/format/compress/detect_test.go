@@ -45,7 +45,7 @@ func TestCompressedFilesAreRecognized(t *testing.T) {
 			t.Errorf("%s: %d bytes, %v", name, len(got), err)
 		}
 		at, err := f.OpenAt(t.Context())
-		if name == "none" && err != nil || name != "none" && !errors.Is(err, plugin.ErrNotSeekable) {
+		if (name == "none" && err != nil) || (name != "none" && !errors.Is(err, plugin.ErrNotSeekable)) {
 			t.Errorf("%s: random access: %v", name, err)
 		}
 		if at != nil {

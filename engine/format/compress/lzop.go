@@ -164,8 +164,8 @@ func (l *lzopReader) block() error {
 	}
 	l.ready = l.src
 	if stored < plain {
-		if l.flags&lzopAdlerStored != 0 && adler32.Checksum(l.src) != sums[2] ||
-			l.flags&lzopCrcStored != 0 && crc32.ChecksumIEEE(l.src) != sums[3] {
+		if (l.flags&lzopAdlerStored != 0 && adler32.Checksum(l.src) != sums[2]) ||
+			(l.flags&lzopCrcStored != 0 && crc32.ChecksumIEEE(l.src) != sums[3]) {
 			return errLzopSum
 		}
 		var err error
@@ -177,8 +177,8 @@ func (l *lzopReader) block() error {
 	if len(l.ready) != int(plain) {
 		return lzo.ErrDamaged
 	}
-	if l.flags&lzopAdlerPlain != 0 && adler32.Checksum(l.ready) != sums[0] ||
-		l.flags&lzopCrcPlain != 0 && crc32.ChecksumIEEE(l.ready) != sums[1] {
+	if (l.flags&lzopAdlerPlain != 0 && adler32.Checksum(l.ready) != sums[0]) ||
+		(l.flags&lzopCrcPlain != 0 && crc32.ChecksumIEEE(l.ready) != sums[1]) {
 		return errLzopSum
 	}
 	return nil

@@ -80,7 +80,7 @@ func TestColumnsAreFoundInEveryFile(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			rows, warnings := folder(t, c.options, people, "f.csv", c.in)
-			if rows != want || c.warning == "" && warnings != "" || !strings.Contains(warnings, c.warning) {
+			if rows != want || (c.warning == "" && warnings != "") || !strings.Contains(warnings, c.warning) {
 				t.Errorf("rows %s\nwarnings %s\nwant %s, %s", rows, warnings, want, c.warning)
 			}
 		})
@@ -210,7 +210,7 @@ func TestValuesThatProbablyMeanSomethingElse(t *testing.T) {
 		"1.234,2.50\n2,\"3,5\"x":     "text after the closing quote",
 		"1.234,2.50\n2,it's\n":       "",
 	} {
-		if _, warnings := folder(t, "", s, "f.csv", in); !strings.Contains(warnings, want) || want == "" && warnings != "" {
+		if _, warnings := folder(t, "", s, "f.csv", in); !strings.Contains(warnings, want) || (want == "" && warnings != "") {
 			t.Errorf("%q: %s, want %s", in, warnings, want)
 		}
 	}
@@ -259,7 +259,7 @@ func TestTextsThatAreNull(t *testing.T) {
 		"set to \\N": {`null_format = "\\N"`, `1,\N,x`, `{"id":1,"name":null,"city":"x"}`, ""},
 	} {
 		rows, warnings := folder(t, c.options, people, "f.csv", c.in)
-		if rows != c.rows || c.warning == "" && warnings != "" || !strings.Contains(warnings, c.warning) {
+		if rows != c.rows || (c.warning == "" && warnings != "") || !strings.Contains(warnings, c.warning) {
 			t.Errorf("%s: got %s %s\nwant %s", name, rows, warnings, c.rows)
 		}
 	}

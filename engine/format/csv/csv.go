@@ -133,7 +133,7 @@ func delimiter(opts *option.Values, quote byte, end []byte) ([]byte, error) {
 		given = literal
 	}
 	hasQuote := quote != 0 && strings.IndexByte(given, quote) >= 0
-	hasRowEnd := end == nil && strings.ContainsAny(given, "\r\n") || end != nil && strings.Contains(given, string(end))
+	hasRowEnd := (end == nil && strings.ContainsAny(given, "\r\n")) || (end != nil && strings.Contains(given, string(end)))
 	if hasQuote || hasRowEnd {
 		return nil, opts.Problem(delimited.FieldDelimiter.Key, "a string without quotes and line breaks", "%q cannot separate fields of csv", given)
 	}

@@ -289,7 +289,7 @@ func TestOtherCharacterSets(t *testing.T) {
 			err := formattest.Read(context.Background(), plugin.Task{}, r, formattest.File("f", []byte(c.bytes)), whole, record.Position{}, func(b *record.Batch) {
 				got = string(formattest.AppendRow(nil, b, 0))
 			})
-			if (err == nil) != (c.fails == "") || err != nil && !strings.Contains(err.Error(), c.fails) || got != c.want {
+			if (err == nil) != (c.fails == "") || (err != nil && !strings.Contains(err.Error(), c.fails)) || got != c.want {
 				t.Errorf("got %s, %v; want %s%s", got, err, c.want, c.fails)
 			}
 		})

@@ -58,7 +58,7 @@ func TestLargeFilesAreReadWholeAndInPieces(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if most := int64(len(text))/target + 1; int64(len(pieces)) > most || target < 1<<20 && int64(len(pieces)) < most/20 {
+		if most := int64(len(text))/target + 1; int64(len(pieces)) > most || (target < 1<<20 && int64(len(pieces)) < most/20) {
 			t.Errorf("target %d: %d pieces", target, len(pieces))
 		}
 		var got [][]any

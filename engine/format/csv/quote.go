@@ -192,7 +192,7 @@ func unescape(quote, escape byte) func(dst, raw []byte) ([]byte, error) {
 			if i < 0 || i+1 == len(raw) {
 				return append(dst, raw...), nil
 			}
-			if next := raw[i+1]; next == quote || next == escape && raw[i] == escape {
+			if next := raw[i+1]; next == quote || (next == escape && raw[i] == escape) {
 				dst = append(append(dst, raw[:i]...), next)
 				raw = raw[i+2:]
 				continue

@@ -217,7 +217,7 @@ func compare(t *testing.T, in []byte, got [][]any) {
 	}
 	for i, row := range all {
 		for j := range min(len(row), 3) {
-			if s, ok := got[i][j].(string); ok && s != row[j] || !ok && strings.TrimLeft(row[j], "\x00\x01\x02\x03\x04\x05\x06\x07\x08\t\n\x0b\x0c\r\x0e\x0f\x10\x11\x12\x13\x14\x15\x16\x17\x18\x19\x1a\x1b\x1c\x1d\x1e\x1f ") != "" {
+			if s, ok := got[i][j].(string); (ok && s != row[j]) || (!ok && strings.TrimLeft(row[j], "\x00\x01\x02\x03\x04\x05\x06\x07\x08\t\n\x0b\x0c\r\x0e\x0f\x10\x11\x12\x13\x14\x15\x16\x17\x18\x19\x1a\x1b\x1c\x1d\x1e\x1f ") != "") {
 				t.Fatalf("row %d: %q, encoding/csv has %q", i, got[i], row)
 			}
 		}

@@ -85,7 +85,7 @@ func (c *base) text(b *block, row int, cell Cell) (s []byte, ok bool) {
 	if c.typ.Kind == record.String && c.opts.Strictness != textvalue.Lenient {
 		return s, cell.N != 0
 	}
-	if cell.N&Quoted == 0 || c.rules.QuotedBlankIsNull && c.typ.Kind != record.String && c.typ.Kind != record.Bytes {
+	if cell.N&Quoted == 0 || (c.rules.QuotedBlankIsNull && c.typ.Kind != record.String && c.typ.Kind != record.Bytes) {
 		return s, !textvalue.Blank(s)
 	}
 	return s, true

@@ -148,7 +148,7 @@ func (e *Encoder) Write(b *record.Batch) error {
 // Close implements plugin.FileEncoder. If rows are lines, it ends the last one, so that files can be joined and
 // counted by lines. It also adds a delimiter if the last row has no text, because otherwise readers would miss the row.
 func (e *Encoder) Close() error {
-	if e.empty || e.begun && strings.HasSuffix(e.delim, "\n") {
+	if e.empty || (e.begun && strings.HasSuffix(e.delim, "\n")) {
 		e.header = append(e.header[:len(e.header):len(e.header)], e.delim...) // a copy, because files share the header
 	}
 	if err := e.write(e.header); err != nil {

@@ -126,7 +126,7 @@ func hasEmptyPart(values arrow.Array, row int) bool {
 				return true
 			}
 		}
-		return to == from || to == from+1 && v.ListValues().IsNull(int(from))
+		return to == from || (to == from+1 && v.ListValues().IsNull(int(from)))
 	}
 	return false
 }

@@ -78,7 +78,7 @@ func (c *Fields) notice(h Head, l *Layout) {
 	if null && c.anyNull && !c.strict {
 		note("NULL", nullAsText)
 	}
-	if all || quotes > 1 && quotes == len(rows) {
+	if all || (quotes > 1 && quotes == len(rows)) {
 		kept := advice.New("the quotes (%c) around values are read as part of them; to remove them, %s",
 			advice.Plain(quote), l.remedy(quote))
 		l.Advise("quotes", kept, "file", h.File.Name())

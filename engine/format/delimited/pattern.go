@@ -36,7 +36,7 @@ func Unescape(pattern string) (literal string, ok bool) {
 		case escapes[c] != "":
 			b.WriteString(escapes[c])
 			continue
-		case c|32 >= 'a' && c|32 <= 'z' || c >= '0' && c <= '9':
+		case (c|32 >= 'a' && c|32 <= 'z') || (c >= '0' && c <= '9'):
 			return "", false // a class such as \s, or a back reference
 		default:
 			b.WriteByte(c)

@@ -210,7 +210,7 @@ func regular(rows [][]string, short bool) (share float64, width int) {
 		}
 	}
 	for n, count := range counts {
-		if count > counts[width] || count == counts[width] && n > width {
+		if count > counts[width] || (count == counts[width] && n > width) {
 			width = n
 		}
 	}

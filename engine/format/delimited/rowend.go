@@ -53,7 +53,7 @@ func (s *Source) checkEnd(text []byte) error {
 
 // noticeEnds warns about line ends that seem to belong to the end of the rows.
 func (h *Head) noticeEnds(end []byte, rows [][]byte, l *Layout) {
-	if end == nil || len(rows) < 2 || slices.ContainsFunc(rows[1:], func(row []byte) bool { return len(row) == 0 || row[0] != '\n' && row[0] != '\r' }) {
+	if end == nil || len(rows) < 2 || slices.ContainsFunc(rows[1:], func(row []byte) bool { return len(row) == 0 || (row[0] != '\n' && row[0] != '\r') }) {
 		return
 	}
 	l.Note("row end", "a line break follows every row_delimiter and is read as part of the next value; add it to row_delimiter", "file", h.File.Name())

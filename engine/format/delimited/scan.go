@@ -181,7 +181,7 @@ quoted:
 
 // lineEnd reports whether there is a line break at data[i].
 func lineEnd(data []byte, i int) bool {
-	return data[i] == '\n' || data[i] == '\r' && (i+1 == len(data) || data[i+1] == '\n')
+	return data[i] == '\n' || (data[i] == '\r' && (i+1 == len(data) || data[i+1] == '\n'))
 }
 
 // endRow stores the last field, which ends before data[k], and the row. It reports whether the grid is full.

@@ -155,7 +155,7 @@ func (b *book) find(name string) (*sheet, error) {
 	var names []string
 	for i := range b.sheets {
 		s := &b.sheets[i]
-		if name == "" && !s.hidden || name != "" && strings.EqualFold(s.name, name) {
+		if (name == "" && !s.hidden) || (name != "" && strings.EqualFold(s.name, name)) {
 			return s, nil
 		}
 		names = append(names, s.name)

@@ -75,7 +75,7 @@ func (s *scanner) moment(f float64, c *cell, t record.Type) ([]byte, error) {
 	clock := (at.Seconds-days*86400)*1e9 + int64(at.Nanos)
 	if t.Kind == record.Time {
 		// A day that is not shown is cut off, unless the number is rather a duration of more than 24 hours.
-		ok = ok && (f < 1 || shows == numfmt.Clock && f >= year)
+		ok = ok && (f < 1 || (shows == numfmt.Clock && f >= year))
 		if ok {
 			s.buf = textvalue.AppendTime(s.buf[:0], clock, textvalue.TimeISO)
 			return s.buf, nil

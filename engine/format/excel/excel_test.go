@@ -294,7 +294,7 @@ func TestDamagedWorkbook(t *testing.T) {
 		"old workbook":  {append([]byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"), make([]byte, 600)...), "damaged"},
 	} {
 		_, bad, err := read(t, formattest.File("in.xls", c.data), "", formattest.Schema(t, "a string", "b int"), nil, 0)
-		if got := fmt.Sprint(err, bad); !strings.Contains(got, c.want) || err != nil && !retry.IsPermanent(err) {
+		if got := fmt.Sprint(err, bad); !strings.Contains(got, c.want) || (err != nil && !retry.IsPermanent(err)) {
 			t.Errorf("%s: %s, want %q", name, got, c.want)
 		}
 	}

@@ -50,7 +50,7 @@ func (r *reading) look(b *book) (l *layout, missing []string, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	if l, missing, err = r.lookAt(b, first); err != nil || l.header != nil && len(missing) == 0 {
+	if l, missing, err = r.lookAt(b, first); err != nil || (l.header != nil && len(missing) == 0) {
 		return l, missing, err
 	}
 	if named := r.named(b, first); len(named) == 1 {

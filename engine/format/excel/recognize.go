@@ -141,7 +141,7 @@ func (s *scanner) learn(column *infer.Column, c *cell) {
 			f, _ = s.book.serial(text)
 		}
 		shows := s.book.format(c.style).Shows(f)
-		if c.kind == "d" && shows == 0 || shows == numfmt.Clock && f >= 366 { // the format hides a date
+		if (c.kind == "d" && shows == 0) || (shows == numfmt.Clock && f >= 366) { // the format hides a date
 			shows = numfmt.Day
 		}
 		for _, t := range []struct {

@@ -58,7 +58,7 @@ func (s *scanner) Next() error {
 			return retry.Permanent(advice.Errorf("skip_header_row_number is %d, but the sheet has only %d rows",
 				advice.Plain(s.reading.skip), advice.Plain(s.row.number)))
 		}
-		if err != nil || s.row.filled && s.row.number >= s.first {
+		if err != nil || (s.row.filled && s.row.number >= s.first) {
 			return err
 		}
 	}

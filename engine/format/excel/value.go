@@ -42,7 +42,7 @@ func (s *scanner) value(c *cell, t record.Type) ([]byte, error) {
 // stored returns the text that the file has for a cell, or nil if the cell is empty.
 func (s *scanner) stored(c *cell) ([]byte, error) {
 	switch {
-	case c.formula && (!c.present || len(c.text) == 0 && c.kind != "str"):
+	case c.formula && (!c.present || (len(c.text) == 0 && c.kind != "str")):
 		return nil, advice.Errorf("the formula's result is not stored in the file; open it in a spreadsheet program and save it")
 	case !c.present:
 		return nil, nil
@@ -80,7 +80,7 @@ func notNil(text []byte) []byte {
 }
 
 func boolean(c *cell, no, yes string) []byte {
-	if len(c.text) == 1 && c.text[0] == '1' || string(c.text) == "true" {
+	if (len(c.text) == 1 && c.text[0] == '1') || string(c.text) == "true" {
 		return []byte(yes)
 	}
 	return []byte(no)
@@ -132,7 +132,7 @@ func (s *scanner) exactText(c *cell) ([]byte, error) {
 		return c.text, nil
 	}
 	f, err := number(c.text)
-	if c.kind != "" && c.kind != "n" || err != nil {
+	if (c.kind != "" && c.kind != "n") || err != nil {
 		return s.shown(c)
 	}
 	if shows := s.book.format(c.style).Shows(f); shows&numfmt.Day != 0 && f != math.Trunc(f) {

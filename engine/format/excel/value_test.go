@@ -67,7 +67,7 @@ func TestTypedColumnsLoseNothing(t *testing.T) {
 	} {
 		data := formatted(t, []float64{c.value}, []string{c.code})
 		rows, bad, err := read(t, formattest.File("in.xlsx", data), "", formattest.Schema(t, "a "+c.kind), nil, 0)
-		if got := strings.Join(append(rows, bad...), " "); err != nil || got != "+I|"+c.want && !(len(rows) == 0 && strings.Contains(got, c.want)) {
+		if got := strings.Join(append(rows, bad...), " "); err != nil || (got != "+I|"+c.want && !(len(rows) == 0 && strings.Contains(got, c.want))) {
 			t.Errorf("%v with %s as %s: %s, %v; want %s", c.value, c.code, c.kind, got, err, c.want)
 		}
 	}
@@ -91,7 +91,7 @@ func TestCellsOfOtherPrograms(t *testing.T) {
 		{`<c><v>1E3</v></c>`, "1000"}, {`<c><v>0.30000000000000004</v></c>`, "0.3"}, {`<c r="B1"><v>1</v></c>`, "∅"}, {`<c s="999"><v>1</v></c>`, "1"},
 	} {
 		rows, bad, err := read(t, formattest.File("in.xlsx", sheetOf(t, "<row>"+c.cell+"<c r='C1'><v>1</v></c></row>")), "", formattest.Schema(t, "first string"), nil, 0)
-		if got := strings.Join(append(rows, bad...), " "); err != nil || got != "+I|"+c.want && !(len(bad) > 0 && strings.Contains(got, c.want)) {
+		if got := strings.Join(append(rows, bad...), " "); err != nil || (got != "+I|"+c.want && !(len(bad) > 0 && strings.Contains(got, c.want))) {
 			t.Errorf("%s: %q, %v; want %q", c.cell, got, err, c.want)
 		}
 	}

@@ -300,7 +300,7 @@ func (p *parser) appendChars(dst []byte) ([]byte, error) {
 	rest := p.chars
 	for {
 		i := bytes.IndexAny(rest, "&\r")
-		if i < 0 || p.literal && bytes.IndexByte(rest, '\r') < 0 {
+		if i < 0 || (p.literal && bytes.IndexByte(rest, '\r') < 0) {
 			return append(dst, rest...), nil
 		}
 		dst = append(dst, rest[:i]...)

@@ -78,7 +78,7 @@ func TestParserAgreesWithTheStandardLibrary(t *testing.T) {
 	for i, text := range documents {
 		want, valid := reference([]byte(text))
 		for _, in := range []io.Reader{strings.NewReader(text), iotest.OneByteReader(strings.NewReader(text))} {
-			if got, err := tokensOf(in); valid && (err != nil || got != want) || i > 0 && i < 7 && !retry.IsPermanent(err) {
+			if got, err := tokensOf(in); (valid && (err != nil || got != want)) || (i > 0 && i < 7 && !retry.IsPermanent(err)) {
 				t.Errorf("%s: %s, %v; want %s", text, got, err, want)
 			}
 		}

@@ -225,7 +225,7 @@ func FuzzJSON(f *testing.F) {
 		if bad != nil || !reflect.DeepEqual(rows, back) {
 			t.Fatalf("wrote %q, read %q %q", rows, back, bad)
 		}
-		if errs == nil && utf8.Valid(in) && !bytes.ContainsFunc(in, func(c rune) bool { return c < ' ' && c != '\n' || c == '[' }) {
+		if errs == nil && utf8.Valid(in) && !bytes.ContainsFunc(in, func(c rune) bool { return (c < ' ' && c != '\n') || c == '[' }) {
 			values := stdjson.NewDecoder(bytes.NewReader(bytes.TrimPrefix(in, []byte("\ufeff"))))
 			for err = nil; err == nil; {
 				var value stdjson.RawMessage

@@ -84,7 +84,7 @@ func (s *rowScanner) arrangement(h delimited.Head) (skip int, spread bool) {
 	behind, err := textvalue.ScanJSON(line, i)
 	if errors.Is(err, textvalue.ErrJSONEnd) { // the object continues on the next line, or is damaged
 		_, err = textvalue.ScanJSON(h.Text, i)
-		return 0, err == nil || !h.Last && errors.Is(err, textvalue.ErrJSONEnd)
+		return 0, err == nil || (!h.Last && errors.Is(err, textvalue.ErrJSONEnd))
 	}
 	return 0, err == nil && textvalue.SkipSpace(line, behind) < len(line) && line[textvalue.SkipSpace(line, behind)] == '{'
 }

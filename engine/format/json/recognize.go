@@ -20,7 +20,7 @@ import (
 func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*plugin.Recognized, error) {
 	h, charset, err := delimited.ReadHead(ctx, f, p.Options, hasRow)
 	i := textvalue.SkipSpace(h.Text, 0)
-	if err != nil || i == len(h.Text) || h.Text[i] != '{' && h.Text[i] != '[' {
+	if err != nil || i == len(h.Text) || (h.Text[i] != '{' && h.Text[i] != '[') {
 		return nil, err
 	}
 	r := &plugin.Recognized{Encoding: charset.Name(), Columns: []string{}}
@@ -93,7 +93,7 @@ func findRowField(h delimited.Head, i int) (field string) {
 		return ""
 	}
 	outer, _, _ := firstRows(h.Text, i)
-	if err == nil && slices.ContainsFunc(outer, isID) || len(outer) > infer.MaxColumns {
+	if (err == nil && slices.ContainsFunc(outer, isID)) || len(outer) > infer.MaxColumns {
 		return ""
 	}
 	most := -1

@@ -34,7 +34,7 @@ func newRowScanner(rows *record.Schema) *rowScanner {
 	for _, c := range rows.Columns {
 		s.keys = append(s.keys, string(append(textvalue.AppendJSONString(nil, c.Name), ':')))
 		k := c.Type.Kind
-		s.scalar = append(s.scalar, k == record.String && c.Content != record.JSON || k.Numeric() || k.Temporal())
+		s.scalar = append(s.scalar, (k == record.String && c.Content != record.JSON) || k.Numeric() || k.Temporal())
 	}
 	s.usual = [2][]usualKey{usualKeys(s.keys, ""), usualKeys(s.keys, " ")}
 	if len(rows.Columns) > 0 {

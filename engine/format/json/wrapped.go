@@ -30,7 +30,7 @@ func (s *rowScanner) wrapped(text []byte, i int, only bool) (field string, at in
 				}
 			})
 		}
-		if n > best || best == 0 && first < len(text) && text[first] == ']' {
+		if n > best || (best == 0 && first < len(text) && text[first] == ']') {
 			field = name
 			at = value + 1
 			best = n

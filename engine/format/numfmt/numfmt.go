@@ -134,7 +134,7 @@ func (c condition) holds(v float64) bool {
 // negative reports whether only negative numbers meet the condition. They are shown without a sign then.
 func (c condition) negative() bool {
 	includesValue := c.op == "<=" || c.op == "="
-	return c.op == "<" && c.value <= 0 || includesValue && c.value < 0
+	return (c.op == "<" && c.value <= 0) || (includesValue && c.value < 0)
 }
 
 // choose returns the section for v, and whether a negative number gets a minus sign there.

@@ -174,7 +174,7 @@ func (s *section) classify() {
 		s.kind = number
 	}
 	for i := range s.tokens { // letters of dates are text here
-		if t := &s.tokens[i]; strings.IndexByte("ymdhsebga", t.kind) >= 0 || t.kind == '/' && s.kind != fraction {
+		if t := &s.tokens[i]; strings.IndexByte("ymdhsebga", t.kind) >= 0 || (t.kind == '/' && s.kind != fraction) {
 			t.kind = 'L'
 		}
 	}

@@ -126,7 +126,7 @@ func (r *rewriter) next() error {
 			return errDelta
 		}
 		values := body[at:]
-		if compressed, ok := head[8<<8|7]; !ok || compressed != 0 || r.unmarked && int64(len(values)) != plain-at {
+		if compressed, ok := head[8<<8|7]; !ok || compressed != 0 || (r.unmarked && int64(len(values)) != plain-at) {
 			if values, err = r.decompress(values, plain-at); err != nil {
 				return err
 			}

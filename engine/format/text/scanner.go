@@ -86,7 +86,7 @@ func (p *patternScanner) split(data []byte, row, end int, g *delimited.Grid) {
 			start = -1
 		}
 	}
-	if n := len(matches); p.fixed && (missing || n >= g.Columns && row+matches[g.Columns-1][1] < end) {
+	if n := len(matches); p.fixed && (missing || (n >= g.Columns && row+matches[g.Columns-1][1] < end)) {
 		g.FailWidth()
 	}
 	g.Spans[g.Rows] = delimited.Cell{From: uint32(row), N: uint32(end - row)}

@@ -220,7 +220,7 @@ func TestTextsWithDelimitersAreNoticed(t *testing.T) {
 	} {
 		_, losses := w.(plugin.RowChecker).Check(batch(t, s, row))
 		named := len(losses) == 1 && strings.Contains(losses[0].Cause, want) && losses[0].Column == "a" && losses[0].Count == 1
-		if want == "" && len(losses) > 0 || want != "" && !named {
+		if (want == "" && len(losses) > 0) || (want != "" && !named) {
 			t.Errorf("%s: %+v", row, losses)
 		}
 	}

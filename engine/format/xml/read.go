@@ -345,7 +345,7 @@ func (s *scanner) characters(text []byte) {
 	r := s.open[n-1]
 	column := r.in
 	isOwnText := len(s.path) == r.depth && s.own >= 0
-	if isOwnText && (r.cells[s.own].borrowed || !r.cells[s.own].given && !textvalue.Blank(text)) {
+	if isOwnText && (r.cells[s.own].borrowed || (!r.cells[s.own].given && !textvalue.Blank(text))) {
 		column = s.own
 		r.cells[column].given, r.cells[column].borrowed = true, true
 		s.names.Occurs(column)
@@ -374,7 +374,7 @@ func (s *scanner) Append(columns []array.Builder) error {
 		if s.types[i].Kind != record.String {
 			text = bytes.TrimSpace(text)
 		}
-		if !c.given || len(text) == 0 && s.types[i].Kind != record.String {
+		if !c.given || (len(text) == 0 && s.types[i].Kind != record.String) {
 			columns[i].AppendNull()
 			continue
 		}

@@ -280,7 +280,7 @@ func describe(root *element, rows []*element, outer int) *plugin.Recognized {
 func (e *element) describe(column, origin string, read map[*element]bool, add func(column, origin string)) (hasText bool) {
 	leaf := len(e.children) == 0
 	hasText = e.isValue()
-	read[e] = leaf || !e.text && len(e.attributes) > 0
+	read[e] = leaf || (!e.text && len(e.attributes) > 0)
 	if hasText {
 		add(column, origin)
 	}

@@ -43,7 +43,7 @@ func outermostRows(root *element) *element {
 				if e.repeats && (best == nil || e.count > best.count) {
 					best = e
 				}
-				if single == nil || len(single.children) < 2 && len(single.attributes) == 0 {
+				if single == nil || (len(single.children) < 2 && len(single.attributes) == 0) {
 					single = e
 				}
 			}

@@ -97,7 +97,7 @@ func escape(dst, text []byte) ([]byte, error) {
 		c := text[i]
 		if c >= utf8.RuneSelf {
 			r, n := utf8.DecodeRune(text[i:])
-			if r == utf8.RuneError && n == 1 || !isChar(r) {
+			if (r == utf8.RuneError && n == 1) || !isChar(r) {
 				return dst, advice.Errorf("%.20q has a character that XML 1.0 cannot hold", advice.Value(text[i:]))
 			}
 			i += n
@@ -136,7 +136,7 @@ func escape(dst, text []byte) ([]byte, error) {
 // isChar implements the production Char of XML 1.0.
 func isChar(r rune) bool {
 	isSpace := r == '\t' || r == '\n' || r == '\r'
-	inBasicPlane := r >= 0x20 && r <= 0xD7FF || r >= 0xE000 && r <= 0xFFFD
+	inBasicPlane := (r >= 0x20 && r <= 0xD7FF) || (r >= 0xE000 && r <= 0xFFFD)
 	return isSpace || inBasicPlane || r >= 0x10000
 }
 

@@ -150,7 +150,7 @@ func TestMalformedFile(t *testing.T) {
 		"<x>" + strings.Repeat("y", 33<<20):                "longer than 32 MiB",
 	} {
 		_, _, err := read(t, []byte(text), elements, formattest.Schema(t, "id int"), 0)
-		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "in.xml, ") || !retry.IsPermanent(err) && want != "klingon" {
+		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "in.xml, ") || (!retry.IsPermanent(err) && want != "klingon") {
 			t.Errorf("%.60q: %v lacks %q", text, err, want)
 		}
 	}

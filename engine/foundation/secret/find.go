@@ -144,7 +144,7 @@ func inAuthority(text string, from int) Span {
 }
 
 func isNameCharacter(r rune) bool {
-	isLetter := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
+	isLetter := (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z')
 	isDigit := r >= '0' && r <= '9'
 	return isLetter || isDigit || r == '_' || r == '-' || r == '.'
 }

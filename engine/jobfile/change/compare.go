@@ -156,7 +156,7 @@ func (c *TableChange) compare(before, after Table) {
 			c.NewTargets = append(c.NewTargets, is.TargetName)
 			// A namesake at another address may be the same table on a server that has moved.
 			namesake := slices.Contains(namesOf(before.Routes), is.TargetName)
-			duplicates = duplicates || namesake && !is.Overwrites
+			duplicates = duplicates || (namesake && !is.Overwrites)
 		} else {
 			duplicates = duplicates || !is.Overwrites
 			c.offerDeletions(was, is)
@@ -221,7 +221,7 @@ func (c *TableChange) offerDeletions(was, is Route) {
 	// Copying again overwrites only the rows that are still included and whose key has the same value.
 	differs := func(a Aspect) bool { return was.Digests[a] != is.Digests[a] }
 	keepsRows := is.KeyOrigin != "" && is.KeyOrigin == was.KeyOrigin
-	leavesRows := slices.ContainsFunc([]Aspect{Source, Key, Masks, Filter}, differs) || differs(Transform) && !keepsRows
+	leavesRows := slices.ContainsFunc([]Aspect{Source, Key, Masks, Filter}, differs) || (differs(Transform) && !keepsRows)
 	if leavesRows && is.Overwrites {
 		c.offer(DeleteRows, is.TargetName, "")
 	}

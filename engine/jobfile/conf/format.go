@@ -133,7 +133,7 @@ func (f *formatter) list(v *Node) {
 // bare reports whether text can be written without quotes. It is stricter than the syntax, for readability.
 func bare(text string) bool {
 	for _, r := range text {
-		isLetter := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
+		isLetter := (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z')
 		isDigit := r >= '0' && r <= '9'
 		if !(isLetter || isDigit || strings.ContainsRune("_-./", r)) {
 			return false
@@ -153,7 +153,7 @@ func stringText(v *Node) string {
 	if !v.Quoted && bare(v.Text) && plain(v.Text, Pos{}).scalar == String {
 		return v.Text
 	}
-	needsEscape := func(r rune) bool { return r < ' ' && r != '\n' && r != '\t' || r == '\ufeff' }
+	needsEscape := func(r rune) bool { return (r < ' ' && r != '\n' && r != '\t') || r == '\ufeff' }
 	fitsTripleQuotes := !strings.Contains(v.Text, `"""`) && !strings.HasPrefix(v.Text, `"`) && !strings.HasSuffix(v.Text, `"`)
 	if strings.Contains(v.Text, "\n") && fitsTripleQuotes && !strings.ContainsFunc(v.Text, needsEscape) {
 		return `"""` + v.Text + `"""`

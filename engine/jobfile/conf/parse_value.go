@@ -132,7 +132,7 @@ func (p *parser) substitution() *rawNode {
 		from := p.off
 		for depth := 0; ; p.next() { // the default may be another ${name}
 			r := p.peek()
-			if r == '\n' || r == eof || r == '}' && depth == 0 {
+			if r == '\n' || r == eof || (r == '}' && depth == 0) {
 				break
 			}
 			if p.has("${") {
@@ -209,7 +209,7 @@ func (p *parser) concat(parts []*rawNode, pos Pos, section bool) *rawNode {
 	}
 	if structures > 0 && texts > 0 {
 		for i, n := range parts[1:] {
-			if n.kind == scalarNode && !n.blank || parts[i].kind == scalarNode {
+			if (n.kind == scalarNode && !n.blank) || parts[i].kind == scalarNode {
 				p.fail(Diagnostic{Code: codeSyntax, Pos: n.pos, Message: "text cannot be joined to an object or a list",
 					Label: "expected a comma or a new line before this"})
 				return nil

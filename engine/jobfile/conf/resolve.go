@@ -327,7 +327,7 @@ func (r *resolver) child(stack []*rawNode, key string) []*rawNode {
 
 // busy reports whether n, or a part of it, is a substitution that is being resolved.
 func (r *resolver) busy(n *rawNode) bool {
-	return r.resolving[n] || n.kind == concatNode && slices.ContainsFunc(n.items, r.busy)
+	return r.resolving[n] || (n.kind == concatNode && slices.ContainsFunc(n.items, r.busy))
 }
 
 // blame reports a cycle of substitutions once, not for each of them.

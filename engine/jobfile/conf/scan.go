@@ -193,7 +193,7 @@ func (s *scanner) unquoted(key bool) string {
 	for {
 		r := s.peek()
 		endsWord := r == eof || r == '\n' || blank(r) || strings.ContainsRune(reserved, r)
-		if endsWord || s.has("//") || key && s.has("->") {
+		if endsWord || s.has("//") || (key && s.has("->")) {
 			return string(s.text[from:s.off])
 		}
 		s.next()

@@ -84,7 +84,7 @@ func (d *Document) bind(s *span, node *conf.Node) error {
 		values = append(values, f.Value)
 	}
 	for i, child := range s.children {
-		if i >= len(values) || node.Kind == conf.Object && fields[i].Key != child.key {
+		if i >= len(values) || (node.Kind == conf.Object && fields[i].Key != child.key) {
 			return d.repeated(child)
 		}
 	}

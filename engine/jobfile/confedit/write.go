@@ -185,7 +185,7 @@ func (w *writer) add(g gap) (onOwnLines bool) {
 		return false
 	}
 	comma := ""
-	if children[0].comma == w.afterBlanks(children[0].end) || len(children) == 1 && g.parent.bracket == '[' {
+	if children[0].comma == w.afterBlanks(children[0].end) || (len(children) == 1 && g.parent.bracket == '[') {
 		comma = ","
 	}
 	if g.before != nil && g.before.comma < 0 {

@@ -212,7 +212,7 @@ func (w *filler) lookup(r reference, v *conf.Node, at valueContext) (value strin
 		w.file.note(Variable{Name: r.name, Default: r.value, HasDefault: r.hasDefault, Set: value != "" || r.hasDefault, Secret: o != nil && o.Secret(at.key)})
 	}
 	switch {
-	case value != "" || given && !r.hasDefault:
+	case value != "" || (given && !r.hasDefault):
 		return value, true
 	case r.name == envReference && r.hasDefault: // ${env:NAME}, as in configuration files
 		if w.opts.Getenv != nil {

@@ -154,7 +154,7 @@ func TestValuesThatCannotBeMeant(t *testing.T) {
 				got += p.Error() + "\n"
 			}
 		}
-		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
+		if !strings.Contains(got, c.want) || (c.want == "" && got != "") {
 			t.Errorf("%s: %s", c.option, got)
 		}
 	}
@@ -182,7 +182,7 @@ func FuzzVariables(f *testing.F) {
 		problems := file.Warnings
 		problems.AddErr(conf.Pos{}, err)
 		for _, p := range problems {
-			if p.Message == "" || p.Pos.Line > 0 && (p.Pos.Col < 1 || p.Pos.EndCol < p.Pos.Col) {
+			if p.Message == "" || (p.Pos.Line > 0 && (p.Pos.Col < 1 || p.Pos.EndCol < p.Pos.Col)) {
 				t.Errorf("unplaced problem %+v", p)
 			}
 		}

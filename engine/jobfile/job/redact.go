@@ -55,7 +55,7 @@ func eachSecret(v *conf.Node, plugin, path string, sensitive func(plugin, key st
 	}
 	for _, e := range v.Fields {
 		key := path + e.Key
-		if slices.Contains(shaded, strings.ToLower(e.Key)) || sensitive != nil && sensitive(plugin, key) || textHolds(e.Value, plugin, key+".", sensitive) {
+		if slices.Contains(shaded, strings.ToLower(e.Key)) || (sensitive != nil && sensitive(plugin, key)) || textHolds(e.Value, plugin, key+".", sensitive) {
 			found(e)
 			continue
 		}

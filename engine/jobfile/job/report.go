@@ -109,7 +109,7 @@ func (w *filler) reportOpen(v *conf.Node, at valueContext) {
 // directory above.
 func (w *filler) checkEmpty(r reference, before, after string, v *conf.Node, at valueContext) {
 	o := at.option
-	sharesSegment := before != "" && !strings.HasSuffix(before, "/") || after != "" && after[0] != '/'
+	sharesSegment := (before != "" && !strings.HasSuffix(before, "/")) || (after != "" && after[0] != '/')
 	if w.opts.Specs == nil || r.hasDefault || o == nil || !o.Path || sharesSegment {
 		return
 	}
@@ -168,7 +168,7 @@ func (w *filler) checkEnds(v *conf.Node, at valueContext) bool {
 		return v.Quoted && strings.HasPrefix(w.from(v.Pos.File, v.Pos.Line, v.Pos.EndCol-2), `";`)
 	}
 	switch o := at.option; {
-	case !v.Quoted && (inQuotes(v.Text) || comment && strings.ContainsRune(quotes, first)):
+	case !v.Quoted && (inQuotes(v.Text) || (comment && strings.ContainsRune(quotes, first))):
 		kind := "typographic"
 		if first == '\'' {
 			kind = "single"

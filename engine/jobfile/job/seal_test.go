@@ -49,7 +49,7 @@ sink { Jdbc { url = "jdbc:x://h?password=s3cret" } }`), Options{Raw: true})
 		t.Fatal(err)
 	}
 	sensitive := func(plugin, key string) bool {
-		return plugin == "Kafka" && key == "kafka.config.sasl.jaas.config" || plugin == "S3File" && key == "secret_key"
+		return (plugin == "Kafka" && key == "kafka.config.sasl.jaas.config") || (plugin == "S3File" && key == "secret_key")
 	}
 	s, err := NewSealer([]byte("key"))
 	if err != nil {

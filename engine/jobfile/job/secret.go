@@ -35,7 +35,7 @@ func (p *valueContext) holdsSecret() bool {
 // references: elsewhere, they are variables named env and file with a default, and so they are if the job is given such a
 // variable. A secret without a value is always an error, because no system accepts the reference in its place.
 func (w *filler) secret(r reference, v *conf.Node, at valueContext) (value string, ok bool) {
-	isVariable := r.name != envReference && r.name != fileReference || w.opts.Variables[r.name] != ""
+	isVariable := (r.name != envReference && r.name != fileReference) || w.opts.Variables[r.name] != ""
 	if !r.hasDefault || isVariable || w.opts.Specs == nil || !at.holdsSecret() {
 		return "", false
 	}

@@ -48,6 +48,6 @@ func at(options []Option, key string) *Option {
 // Secret reports whether the value at key is sensitive. key leads to the option or, joined by dots, to a part of its value.
 func (o *Option) Secret(key string) bool {
 	return o.Sensitive || slices.ContainsFunc(o.Secrets, func(end string) bool {
-		return strings.HasSuffix(strings.ToLower(key), end) || strings.HasSuffix(end, ".") && strings.Contains("."+strings.ToLower(key), "."+end)
+		return strings.HasSuffix(strings.ToLower(key), end) || (strings.HasSuffix(end, ".") && strings.Contains("."+strings.ToLower(key), "."+end))
 	})
 }

@@ -71,7 +71,7 @@ func withoutShared(rules []Rule, options []Option) (out []Rule) {
 			o := find(options, key)
 			return o != nil && isShared(*o)
 		})
-		if len(own) == len(r.keys) || len(own) > 0 && (r.kind == required || r.kind == together) {
+		if len(own) == len(r.keys) || (len(own) > 0 && (r.kind == required || r.kind == together)) {
 			r.keys = own
 			out = append(out, r)
 		}

@@ -157,8 +157,8 @@ func (p *parser) object(v *conf.Node, options []Option, rules []Rule, owner stri
 // unknown warns about keys that are not options. A nested block counts as known if a dotted option was found in it.
 func (p *parser) unknown(v *conf.Node, options []Option, used map[*conf.Field]bool, owner string, top bool) {
 	for _, f := range v.Fields {
-		isGeneral := slices.Contains(common, f.Key) || f.Key == ConnectionKey && p.connection != ""
-		if used[f] || holdsUsed(f, used) || top && isGeneral {
+		isGeneral := slices.Contains(common, f.Key) || (f.Key == ConnectionKey && p.connection != "")
+		if used[f] || holdsUsed(f, used) || (top && isGeneral) {
 			continue
 		}
 		if o := find(options, f.Key); o != nil { // both names are given
@@ -348,7 +348,7 @@ func (p *parser) bounds(o *Option, v *conf.Node, owner string, f float64) {
 	if o.Min == o.Max {
 		return
 	}
-	if f < o.Min || o.Max > o.Min && f > o.Max {
+	if f < o.Min || (o.Max > o.Min && f > o.Max) {
 		expected := advice.New("at least %s", plain(o.Min))
 		if o.Max > o.Min {
 			expected = advice.New("between %s and %s", plain(o.Min), plain(o.Max))

@@ -42,7 +42,7 @@ func TestChatChannels(t *testing.T) {
 			}))
 			s := Settings{URL: server.URL + "/send?key=hidden-token", Secret: "SEC1"}
 			err := transports[kind].send(t.Context(), s, Message{ID: "7", Status: "firing", Text: "<@all>"}, time.Unix(1700000000, 0))
-			if (err != nil) != refuse || refuse && (!strings.Contains(s.explain(err), c.refused) || strings.Contains(err.Error(), "hidden")) {
+			if (err != nil) != refuse || (refuse && (!strings.Contains(s.explain(err), c.refused) || strings.Contains(err.Error(), "hidden"))) {
 				t.Errorf("%s: %v", kind, err)
 			}
 			server.Close()

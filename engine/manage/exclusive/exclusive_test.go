@@ -82,7 +82,7 @@ func TestAJobIsRefusedOnlyIfNoNameIsLeftForIt(t *testing.T) {
 		}
 		err := start(t, v, "9", c.needs, nil)
 		refused := errors.Is(err, ErrTaken) && errors.Is(err, submit.ErrInvalid) && strings.Contains(err.Error(), c.refusal)
-		if c.refusal == "" && err != nil || c.refusal != "" && !refused {
+		if (c.refusal == "" && err != nil) || (c.refusal != "" && !refused) {
 			t.Errorf("%s beside %s: %v, want %q", c.needs, c.running, err, c.refusal)
 		}
 	}

@@ -226,7 +226,7 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 		if t.Source == nil {
 			return t, t.SeveralTables()
 		}
-		needsAllRows := t.Partial || t.Sampled && t.declared.Respelled
+		needsAllRows := t.Partial || (t.Sampled && t.declared.Respelled)
 		rival, kept := c.keptRows(ctx, t)
 		switch {
 		case kept:

@@ -58,7 +58,7 @@ func (p Endpoint) StoresTables() bool {
 // TakesTables reports whether the place is a database or a folder, which can have several tables.
 func (p Endpoint) TakesTables() bool {
 	k, err := kindOf(p.Path, "")
-	return p.StoresTables() || p.Path != "" && err == nil && k.extension == ""
+	return p.StoresTables() || (p.Path != "" && err == nil && k.extension == "")
 }
 
 // Absolute returns the path or the URL of a place, which does not depend on the working directory.

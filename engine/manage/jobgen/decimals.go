@@ -59,7 +59,7 @@ func (c Copy) queryKeeps(column string) bool {
 		return false
 	}
 	return slices.ContainsFunc(query.Items, func(item syntax.Item) bool {
-		return item.Star || item.Alias == "" && strings.EqualFold(item.Name(), column)
+		return item.Star || (item.Alias == "" && strings.EqualFold(item.Name(), column))
 	})
 }
 

@@ -202,6 +202,6 @@ func underscoreForSymbol(r rune) rune {
 	return '_'
 }
 
-func isASCIILetter(r rune) bool { return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' }
+func isASCIILetter(r rune) bool { return (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z') }
 
 func isASCIIDigit(r rune) bool { return r >= '0' && r <= '9' }

@@ -122,7 +122,7 @@ func flatQuery(table string, columns []infer.FlatColumn) string {
 // quoted writes a name for a query, in backquotes unless it is plain.
 func quoted(name string) string {
 	for i, r := range name {
-		plain := r == '_' || isASCIILetter(r) || i > 0 && isASCIIDigit(r)
+		plain := r == '_' || isASCIILetter(r) || (i > 0 && isASCIIDigit(r))
 		if !plain {
 			return "`" + name + "`"
 		}

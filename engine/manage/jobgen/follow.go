@@ -25,7 +25,7 @@ func (d Database) followed() (*jdbcurl.Target, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case !isServer || t == nil || t.Product != jdbcurl.PostgreSQL && !t.Product.MySQLProtocol():
+	case !isServer || t == nil || (t.Product != jdbcurl.PostgreSQL && !t.Product.MySQLProtocol()):
 		return nil, advice.New("--follow reads the log of PostgreSQL, MySQL, MariaDB or MongoDB; the source is none of them").
 			For(advice.Console, "change data capture reads the log of PostgreSQL, MySQL, MariaDB or MongoDB; the source is none of them")
 	case !d.To.StoresTables():
@@ -33,7 +33,7 @@ func (d Database) followed() (*jdbcurl.Target, error) {
 	case d.From.Options.Get("properties") != nil:
 		return nil, advice.New("--follow cannot use the properties of a connection; put them into its URL").
 			For(advice.Console, "change data capture cannot use the properties of a connection; put them into its URL")
-	case t.Database == "" || t.User == "" && d.From.Options.Get("user") == nil:
+	case t.Database == "" || (t.User == "" && d.From.Options.Get("user") == nil):
 		return nil, advice.New("--follow needs the user and the database in the URL of the source, as in postgresql://USER@HOST/DATABASE").
 			For(advice.Console, "change data capture needs the user and the database in the URL of the source, as in postgresql://USER@HOST/DATABASE")
 	}

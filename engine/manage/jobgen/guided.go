@@ -168,7 +168,7 @@ var errSameDatabase = errors.New("the source and the target are the same databas
 // oneTable returns the copy of a single table, topic or path.
 func (g Guided) oneTable(from, to Endpoint) (Copy, error) {
 	for name := range g.Columns {
-		if len(g.Columns) > 1 || from.readUpload == nil && !slices.Contains(g.Tables, name) {
+		if len(g.Columns) > 1 || (from.readUpload == nil && !slices.Contains(g.Tables, name)) {
 			return Copy{}, fmt.Errorf("table %s is not the one that is copied", name)
 		}
 	}

@@ -124,7 +124,7 @@ func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) 
 	if !s.Sampled || userChose {
 		target.Strictness = textvalue.Exact
 	}
-	hasStrictness := s.Values != nil || s.Format == "parquet" && target.Existing == nil
+	hasStrictness := s.Values != nil || (s.Format == "parquet" && target.Existing == nil)
 	if hasStrictness && !userChose {
 		s.Block.Put(textvalue.StrictnessOption.Key, target.Strictness.String())
 	}
@@ -187,7 +187,7 @@ var ErrOwnTypes = withFlags(usage("--all-text is for CSV, text, JSON, XML and Ex
 // keepText turns off what would change a text: that \N is null.
 func (s *Inspection) keepText() error {
 	onlyLines := s.Format == "text" && s.Values == nil
-	if s.Values == nil && !onlyLines || s.place.sets("schema") {
+	if (s.Values == nil && !onlyLines) || s.place.sets("schema") {
 		return ErrOwnTypes
 	}
 	if (s.Format == "csv" || s.Format == "text") && !s.place.sets(delimited.NullFormat.Key) {

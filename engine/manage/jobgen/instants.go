@@ -94,7 +94,7 @@ func takesNestedInstants(stored plugin.TargetInfo, nested []record.Column) bool 
 		hasInstants := func(own record.Column) bool {
 			return strings.EqualFold(own.Name, c.Name) && isArrayOf(own.Type, record.TimestampTZ)
 		}
-		if !isArrayOf(c.Type, record.Timestamp) || !stored.New && !slices.ContainsFunc(stored.Columns, hasInstants) {
+		if !isArrayOf(c.Type, record.Timestamp) || (!stored.New && !slices.ContainsFunc(stored.Columns, hasInstants)) {
 			return false
 		}
 	}

@@ -135,7 +135,7 @@ const probe = "\x00"
 // probed returns the key of the option that has the probe, or "".
 func probed(block *conf.Node) string {
 	for _, f := range block.Fields {
-		if f.Value.Text == probe || len(f.Value.Items) == 1 && f.Value.Items[0].Text == probe {
+		if f.Value.Text == probe || (len(f.Value.Items) == 1 && f.Value.Items[0].Text == probe) {
 			return f.Key
 		}
 	}

@@ -58,7 +58,7 @@ func (n naming) apply(usual string) string {
 func (n naming) schemaOf(usual string, table record.TablePath) string {
 	qualifier, placeholder := n.parts(usual)
 	hasSourceSchema := qualifier == sourceSchema ||
-		qualifier == "" && strings.HasPrefix(placeholder, shortName) && placeholder != shortName+table.Schema+"}"
+		(qualifier == "" && strings.HasPrefix(placeholder, shortName) && placeholder != shortName+table.Schema+"}")
 	switch {
 	case !hasSourceSchema:
 		return qualifier

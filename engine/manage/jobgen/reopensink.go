@@ -52,7 +52,7 @@ func (f *openFile) readExisting() {
 		f.choices.Existing = replaceRows
 	}
 	mirrors := f.env.Get("mirror") != nil && !strings.EqualFold(textOf(f.env, "mirror"), "false")
-	if recreates || mirrors && (!f.choices.Follow || f.choices.Existing != replaceRows) {
+	if recreates || (mirrors && (!f.choices.Follow || f.choices.Existing != replaceRows)) {
 		f.lock("existing")
 	}
 }
@@ -81,7 +81,7 @@ func (f *openFile) readOnlyTarget() {
 		key = "path"
 	}
 	f.choices.Within = f.read(f.sink, key)
-	if f.choices.Within == "" || f.to.hasFiles() && !path.IsAbs(f.choices.Within) {
+	if f.choices.Within == "" || (f.to.hasFiles() && !path.IsAbs(f.choices.Within)) {
 		f.lock("within", "table_names", "target")
 	}
 	if f.to.hasFiles() {
@@ -98,7 +98,7 @@ func (f *openFile) readSinkKey() {
 	}
 	items := itemsOf(f.sink, option)
 	isDerived := len(items) == 1 && strings.HasPrefix(items[0].Text, "${primary_key")
-	if option == "" || key == nil && !isList && !isDerived {
+	if option == "" || (key == nil && !isList && !isDerived) {
 		f.lock("key")
 		return
 	}

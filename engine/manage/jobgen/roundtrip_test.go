@@ -106,7 +106,7 @@ func decorate(r *rand.Rand, text string) (_ string, comments []string) {
 	lines := strings.Split(text, "\n")
 	inTransforms := false
 	for i, line := range lines {
-		inTransforms = line == "transform {" || inTransforms && line != "}"
+		inTransforms = line == "transform {" || (inTransforms && line != "}")
 		opensOption := strings.HasPrefix(line, "  ") && (strings.HasSuffix(line, "{") || strings.HasSuffix(line, "["))
 		isOuter := !inTransforms && !opensOption && !strings.HasPrefix(line, "     ") && !withinOption.MatchString(line)
 		if isOuter && r.IntN(3) == 0 {

@@ -15,7 +15,7 @@ func (v *Service) groupOf(ctx context.Context, s state.SavedJob, requested *stri
 			return "", submit.Invalid("%v", err)
 		}
 	}
-	if used, err := v.Jobs.UsesGroups(ctx); err != nil || !used && requested == nil {
+	if used, err := v.Jobs.UsesGroups(ctx); err != nil || (!used && requested == nil) {
 		return "", err
 	}
 	run.Text = fillStart(run.Text, v.Now())

@@ -47,7 +47,7 @@ func (l Lineage) OutdatedTargets(ctx context.Context, jobID string) (map[SinkTab
 	allowsOtherTables := !saved && !hasMasks(present)
 	outdated := map[SinkTable]bool{}
 	for _, c := range change.Compare(present, l.Plan.Version()) { // the retry goes back from the present version to the run's
-		if c.Kind == change.Unchanged || c.Kind == change.Removed || c.Kind == change.Added && allowsOtherTables {
+		if c.Kind == change.Unchanged || c.Kind == change.Removed || (c.Kind == change.Added && allowsOtherTables) {
 			continue
 		}
 		pipeline := l.Plan.Pipelines[c.Pipeline-1]

@@ -71,7 +71,7 @@ func TestAParameterStaysOutOfConnectionsAndSecrets(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := misplacedIn(spec, file.Source[0], submit.Redact(file.Source[0]), "", "${p}")
-		if !strings.Contains(got, want) || want == "" && got != "" {
+		if !strings.Contains(got, want) || (want == "" && got != "") {
 			t.Errorf("%s: got %q, want %q", block, got, want)
 		}
 	}

@@ -105,7 +105,7 @@ func (r *removal) releaseTargetState(ctx, targets context.Context, run state.Job
 		r.Holdings = append(r.Holdings, item)
 	}
 	// A run that continues may yet store something.
-	if outcome == Kept || failure == nil && statement == "" && run.Status.Ended() {
+	if outcome == Kept || (failure == nil && statement == "" && run.Status.Ended()) {
 		return
 	}
 	detail, _ := json.Marshal(d) // texts and numbers cannot fail

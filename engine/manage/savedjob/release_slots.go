@@ -84,7 +84,7 @@ func (f slotFacts) dropAdvice(slot plugin.ReplicationSlot) string {
 		return other.Name == slot.Name && other.Server == slot.Server && !other.Borrowed
 	}
 	mayBeAbandoned := slot.Borrowed && !f.found.Active // its owner was removed, and left it for this job
-	if f.hasOtherOwner() && !mayBeAbandoned || slices.ContainsFunc(f.others, manages) {
+	if (f.hasOtherOwner() && !mayBeAbandoned) || slices.ContainsFunc(f.others, manages) {
 		return ""
 	}
 	return slot.DropStatement

@@ -144,7 +144,7 @@ func (v *Service) applySettings(ctx context.Context, s *state.SavedJob, r Reques
 	if err := v.Admit(ctx, r.Settings.Additions()); err != nil {
 		return err
 	}
-	if s.After == "" || s.After == before || r.DryRun && r.OrderChecked {
+	if s.After == "" || s.After == before || (r.DryRun && r.OrderChecked) {
 		return nil
 	}
 	all, err := List(ctx, v.Jobs, v.Now())

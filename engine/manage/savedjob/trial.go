@@ -191,7 +191,7 @@ func (p Planner) markContinued(ctx context.Context, last state.Job, before, afte
 	for i := range tables {
 		t := &tables[i]
 		c, continues := byID[tableID{t.Pipeline, t.Table}]
-		if !continues || t.Kind != change.Added && t.Kind != change.CopiedAgain {
+		if !continues || (t.Kind != change.Added && t.Kind != change.CopiedAgain) {
 			continue
 		}
 		t.Kind = change.Unchanged

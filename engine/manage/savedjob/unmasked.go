@@ -33,7 +33,7 @@ func (p Planner) findUnmasked(ctx context.Context, before change.Version, built 
 		for i, target := range pipeline.Targets(t.Name) {
 			is, sink := t.Routes[i], pipeline.Sinks[target.Sink]
 			_, continues := change.Predecessor(old, is)
-			if is.Digests[change.Masks] == "" || continues && !slices.Contains(remasked, i) {
+			if is.Digests[change.Masks] == "" || (continues && !slices.Contains(remasked, i)) {
 				continue
 			}
 			masked[t.Name] = true

@@ -76,7 +76,7 @@ func (v *Service) follows(ctx context.Context, run state.Job, d deletion) (bool,
 		current, runs := reported[t.Pipeline]
 		complete := (t.State == state.TableFollowing || t.State == state.TableDone) && !t.ResyncRequested
 		awaited := awaitsAll || t.Name == d.Table
-		return runs && (!current || awaited && !complete)
+		return runs && (!current || (awaited && !complete))
 	}), nil
 }
 

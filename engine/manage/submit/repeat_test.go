@@ -65,7 +65,7 @@ func TestWhichRowsARestoreWritesAgain(t *testing.T) {
 			if got := strings.Join(names, ", "); err != nil || got != c.want {
 				t.Errorf("written again to %q, want %q; %v", got, c.want, err)
 			}
-			if err := r.CheckNoRepeat("7"); (err == nil) != (c.want == "") || err != nil && !errors.Is(err, state.ErrConflict) {
+			if err := r.CheckNoRepeat("7"); (err == nil) != (c.want == "") || (err != nil && !errors.Is(err, state.ErrConflict)) {
 				t.Errorf("with --no-repeat: %v", err)
 			}
 		})

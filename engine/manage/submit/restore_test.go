@@ -40,10 +40,10 @@ func TestSavedStateFitsTheSamePluginsAtTheSamePlaces(t *testing.T) {
 			misfits, notes := compareFiles(old, file)
 			got := strings.Join(misfits, "; ")
 			said := strings.Join(notes, "; ")
-			if !strings.Contains(got, c.misfit) || c.misfit == "" && got != "" {
+			if !strings.Contains(got, c.misfit) || (c.misfit == "" && got != "") {
 				t.Errorf("misfits: %q", got)
 			}
-			if !strings.Contains(said, c.notes) || c.notes == "" && c.misfit == "" && said != "" {
+			if !strings.Contains(said, c.notes) || (c.notes == "" && c.misfit == "" && said != "") {
 				t.Errorf("notes: %q", said)
 			}
 		})

@@ -124,7 +124,7 @@ func equalIgnoringMasks(edited, old *conf.Node) bool {
 	case edited == nil || old == nil:
 		return edited == old
 	case edited.Scalar():
-		return old.Scalar() && edited.Text == old.Text || isMask(edited, old)
+		return (old.Scalar() && edited.Text == old.Text) || isMask(edited, old)
 	case edited.Kind != old.Kind || len(edited.Fields) != len(old.Fields) || len(edited.Items) != len(old.Items):
 		return false
 	}

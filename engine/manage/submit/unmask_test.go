@@ -65,7 +65,7 @@ sink { Jdbc { url = "jdbc:a:1", password = one }
 		edited := parsed(t, "env { dirty.sink { Jdbc { url = \"jdbc:a:1\", password = \"******\" } } }\nsource { FakeSource {} }\nsink { "+c.sink+" }")
 		problems := Unmask(edited, before)
 		got := string(conf.JSON(edited.Plain()))
-		if c.problem == "" && (len(problems) > 0 || !strings.Contains(got, c.want)) || c.problem != "" && (len(problems) == 0 || !strings.Contains(problems.Error(), c.problem) || problems[0].Pos.Line != 3) {
+		if (c.problem == "" && (len(problems) > 0 || !strings.Contains(got, c.want))) || (c.problem != "" && (len(problems) == 0 || !strings.Contains(problems.Error(), c.problem) || problems[0].Pos.Line != 3)) {
 			t.Errorf("%s: %v, %s", c.name, problems, got)
 		}
 		if !strings.Contains(got, `"password":"lost"`) {

@@ -37,7 +37,7 @@ type checksum struct {
 // newChecksums returns the checksums of t, or nil unless rows that are stored identically would also be equal when they are read.
 func newChecksums(t *target) *checksums {
 	p := t.parts
-	if p == nil || !t.getsStoredValues() || t.table.updates && !t.hasUniqueKey() {
+	if p == nil || !t.getsStoredValues() || (t.table.updates && !t.hasUniqueKey()) {
 		return nil
 	}
 	stored := p.target.Tables()[0]
@@ -85,7 +85,7 @@ func (t *target) hasUniqueKey() bool {
 
 // readAlike reports whether two columns of the same declared type are read as the same type, or both as instants.
 func readAlike(source, target record.Column) bool {
-	return source.Type.Equal(target.Type) || source.Zone != nil && target.Type.Kind == record.TimestampTZ
+	return source.Type.Equal(target.Type) || (source.Zone != nil && target.Type.Kind == record.TimestampTZ)
 }
 
 // provenEqual reports whether the checksums of a part are equal, and then counts its rows. If a server fails to compute one, the

@@ -260,7 +260,7 @@ func TestChecksumsDoNotChangeTheResult(t *testing.T) {
 					if r := compared.Results()[0]; r.Equal() != c.equal {
 						t.Errorf("the result is %+v", r.Result)
 					}
-					if used, equal := compared.UsedChecksums(); used == c.read || used && equal != c.equal {
+					if used, equal := compared.UsedChecksums(); used == c.read || (used && equal != c.equal) {
 						t.Errorf("checksums were used: %t, and were equal: %t", used, equal)
 					}
 				})

@@ -70,7 +70,7 @@ func (c *Comparison) storedColumns(pipeline int, table string) *record.Schema {
 		t = c.streams[pipeline][stream{sink, ""}]
 	}
 	schemaless := st.SchemalessSink != nil
-	if t == nil || schemaless || t.names != nil && !slices.Equal(t.names, t.input.Names()) {
+	if t == nil || schemaless || (t.names != nil && !slices.Equal(t.names, t.input.Names())) {
 		return nil
 	}
 	return t.source.Tables()[0]

@@ -190,7 +190,7 @@ func (c *Comparison) readPart(ctx context.Context, t *target, part plugin.RowSub
 	both.Go(func() error {
 		rejected := func(row plugin.DirtyRow) { t.table.reject(&t.table.result.SourceRejected, row) }
 		err := task.Scan(ctx, c.plan, p.pipeline, source, rejected, func(sink *plan.SinkNode, b *record.Batch) error {
-			if sink != p.sink || p.table != "" && b.Schema.Table() != p.table {
+			if sink != p.sink || (p.table != "" && b.Schema.Table() != p.table) {
 				return nil
 			}
 			for i := range b.Rows() {
@@ -271,7 +271,7 @@ func membership(p plugin.RowSubset, t record.Type) (func(arrow.Array, int) bool,
 	}
 	from, hasFrom := parse(p.From)
 	to, hasTo := parse(p.To)
-	if !hasFrom && p.From != "" || !hasTo && p.To != "" {
+	if (!hasFrom && p.From != "") || (!hasTo && p.To != "") {
 		return nil, false
 	}
 	return func(col arrow.Array, i int) bool {

@@ -105,7 +105,7 @@ func (t *Table) recount(key uint64, now count) {
 func (t *Table) describe(mine, theirs []cells) (out []Row) {
 	for i := range max(len(mine), len(theirs)) {
 		switch {
-		case i < len(mine) && mine[i].texts == nil || i < len(theirs) && theirs[i].texts == nil:
+		case (i < len(mine) && mine[i].texts == nil) || (i < len(theirs) && theirs[i].texts == nil):
 			return nil
 		case i >= len(theirs):
 			out = append(out, Row{Key: t.keyOf(mine[i]), Only: "source"})

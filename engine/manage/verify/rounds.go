@@ -67,7 +67,7 @@ func (t *Table) locate() {
 	slices.SortStableFunc(b, byKey)
 	for len(a) > 0 || len(b) > 0 {
 		var key uint64
-		if len(b) == 0 || len(a) > 0 && a[0].key < b[0].key {
+		if len(b) == 0 || (len(a) > 0 && a[0].key < b[0].key) {
 			key = a[0].key
 		} else {
 			key = b[0].key

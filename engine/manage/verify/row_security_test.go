@@ -76,7 +76,7 @@ sink { Jdbc { url = "URL", user = OWNER, password = "SECRET", generate_sink_sql 
 
 			exec(t, "ALTER TABLE notes ENABLE ROW LEVEL SECURITY")
 			var log strings.Builder
-			if _, err := plan.Build(t.Context(), file, plugin.Job{Log: slog.New(slog.NewTextHandler(&log, nil))}); err != nil || name != "cdc" && !strings.Contains(log.String(), "BYPASSRLS") {
+			if _, err := plan.Build(t.Context(), file, plugin.Job{Log: slog.New(slog.NewTextHandler(&log, nil))}); err != nil || (name != "cdc" && !strings.Contains(log.String(), "BYPASSRLS")) {
 				t.Errorf("the plan does not warn of hidden rows: %s (%v)", &log, err)
 			}
 			_, compared := verify.Job(t.Context(), p, common, o)

@@ -102,7 +102,7 @@ func TestManyDifferences(t *testing.T) {
 		}
 		table.maxRows = 1000
 		compared(t, table, []*record.Batch{transformtest.Batch(t, s, "["+strings.Join(source, ",")+"]")}, []*record.Batch{transformtest.Batch(t, s, "["+strings.Join(target, ",")+"]")})
-		if r := table.Result(); r.More != more || len(r.Rows) != min(limit, 2500) || !more && r.Differing != 2500 {
+		if r := table.Result(); r.More != more || len(r.Rows) != min(limit, 2500) || (!more && r.Differing != 2500) {
 			t.Errorf("limit %d: %d differ, %d shown, more: %t", limit, r.Differing, len(r.Rows), r.More)
 		}
 	}

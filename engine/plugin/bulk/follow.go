@@ -22,7 +22,7 @@ func (w *writer) ChangeSchema(ctx context.Context, table int, change *record.Sch
 	followsKey := remakes && k.facts.DerivedKey
 	oldKey, newKey := schemadiff.Key(change.Before), schemadiff.Key(change.After)
 	movesKey := followsKey && k.facts.KeyInField && len(change.Changes) > 0 && !schemadiff.SameSet(oldKey, newKey)
-	changesKey := movesKey || len(s.KeyColumns) > 0 && schemadiff.Has(change.Changes, record.ChangeKey)
+	changesKey := movesKey || (len(s.KeyColumns) > 0 && schemadiff.Has(change.Changes, record.ChangeKey))
 	switch {
 	case followsKey && newKey == nil: // the source reports the loss of its key
 		return nil

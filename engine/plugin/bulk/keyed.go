@@ -97,7 +97,7 @@ func (k *Keyed) TargetKey() string { return "bulk " + k.Server }
 func (k *Keyed) ShareTarget(sinks []plugin.Sink) {
 	for _, s := range sinks {
 		other := baseOf(s).keyed
-		k.shared = k.shared || other != k && overlap(&k.facts, &other.facts)
+		k.shared = k.shared || (other != k && overlap(&k.facts, &other.facts))
 	}
 }
 

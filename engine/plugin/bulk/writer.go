@@ -162,7 +162,7 @@ func keepsOldRow(old Change, encode Encoder) bool {
 		return old.batch.Note(old.row).Unpaired
 	}
 	updated, err := encode(nil, old.row+1, false)
-	return err != nil || old.Key != "" && old.Key == updated.Key
+	return err != nil || (old.Key != "" && old.Key == updated.Key)
 }
 
 // add replaces a pending change of the same key, or appends c.

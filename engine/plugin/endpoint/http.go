@@ -66,7 +66,7 @@ func portOf(u *url.URL) string { return cmp.Or(u.Port(), defaultPorts[u.Scheme])
 // ParseURL parses an HTTP or HTTPS URL. The error does not quote the URL, which may be a secret.
 func ParseURL(text string) (*url.URL, error) {
 	u, err := url.Parse(strings.ReplaceAll(text, " ", "%20"))
-	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+	if err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https") {
 		return nil, retry.Permanent(errors.New("invalid URL: expected http://HOST/PATH or https://HOST/PATH"))
 	}
 	return u, nil
@@ -180,7 +180,7 @@ func (r Request) refusal(u *url.URL, response *http.Response) error {
 	pause := retryAfter(response.Header, time.Now())
 	answer := advice.Server(r.mask(u, body))
 	err = statusError{advice.Errorf("%s: %s %.500s", advice.Plain(u.Host), advice.Plain(response.Status), answer), status}
-	throttled := status == http.StatusTooManyRequests || status == http.StatusForbidden && pause > 0
+	throttled := status == http.StatusTooManyRequests || (status == http.StatusForbidden && pause > 0)
 	if throttled || status >= 500 || status == http.StatusRequestTimeout {
 		return retry.After(err, pause)
 	}

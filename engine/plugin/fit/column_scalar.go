@@ -54,7 +54,7 @@ func throughText(values arrow.Array, from, to record.Type, reject func(row int))
 	var text []byte
 	return build(values, to, func(b array.Builder, row int) {
 		text = format(text[:0], values, row)
-		if parse(b, text) != nil || scalar && !textvalue.Exact.Allows(&to, text, textvalue.Untyped) {
+		if parse(b, text) != nil || (scalar && !textvalue.Exact.Allows(&to, text, textvalue.Untyped)) {
 			reject(row)
 		}
 	})

@@ -34,7 +34,7 @@ func (p Precision) holdsNumbers(t record.Type) bool {
 	if t.Kind == record.Decimal {
 		digits = t.Precision
 	}
-	return p.Bits == 0 || digits <= p.floatDigits() || p.Integers && t.Kind.Integer()
+	return p.Bits == 0 || digits <= p.floatDigits() || (p.Integers && t.Kind.Integer())
 }
 
 // keepsNumber counts a floating-point number as exact if it prints as the same digits, as 0.1 does.
@@ -83,7 +83,7 @@ func (p Precision) KeepsScale(text []byte) bool {
 func PlainNumber(text []byte) bool {
 	unsigned, negative := bytes.CutPrefix(text, []byte("-"))
 	whole, fraction, hasPoint := bytes.Cut(unsigned, []byte("."))
-	if !allDigits(whole) || hasPoint && !allDigits(fraction) {
+	if !allDigits(whole) || (hasPoint && !allDigits(fraction)) {
 		return false
 	}
 	leadingZero := len(whole) > 1 && whole[0] == '0'

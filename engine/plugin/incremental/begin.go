@@ -20,7 +20,7 @@ func (l *List) Begin(ctx context.Context, start Start) ([]report.Difference, err
 		return nil, err
 	}
 	tracks, err := tracksIn(l.known)
-	if err != nil || len(tracks) == 0 && !start.Upgraded { // an older node may start the next run
+	if err != nil || (len(tracks) == 0 && !start.Upgraded) { // an older node may start the next run
 		return nil, err
 	}
 	if len(tracks) == 0 && (len(l.known) > 0 || start.Resumed) {

@@ -27,7 +27,7 @@ func MaskName(ctx context.Context, jobs *state.Jobs, blobs storage.Store, name s
 		return false, err
 	}
 	// A streaming job without a list would be waited for forever.
-	mayStillWrite := slices.Contains(modes, "BATCH") || len(modes) > 0 && len(old) > 0
+	mayStillWrite := slices.Contains(modes, "BATCH") || (len(modes) > 0 && len(old) > 0)
 	if mayStillWrite {
 		return false, nil
 	}

@@ -106,11 +106,11 @@ func routesOf(t change.Table) []route {
 }
 
 func sameTarget(a, b change.Route) bool {
-	return a.Digests[change.Target] == b.Digests[change.Target] || a.TargetLocation != "" && a.TargetLocation == b.TargetLocation
+	return a.Digests[change.Target] == b.Digests[change.Target] || (a.TargetLocation != "" && a.TargetLocation == b.TargetLocation)
 }
 
 func sameSource(a, b change.Route) bool {
-	return a.Digests[change.Source] == b.Digests[change.Source] || a.SourceLocation != "" && a.SourceLocation == b.SourceLocation
+	return a.Digests[change.Source] == b.Digests[change.Source] || (a.SourceLocation != "" && a.SourceLocation == b.SourceLocation)
 }
 
 // fingerprint is equal for tables with the same name and definition, in whichever pipeline.

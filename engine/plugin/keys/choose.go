@@ -75,7 +75,7 @@ func (s Sink) facts(job plugin.Job, table *record.Schema) Facts {
 		Appends:       s.Appends || job.History,
 		Asks:          s.Asks,
 		Changes:       s.Changes || job.Captured,
-		SeaTunnelUses: s.TakesPrimary && key.Primary || s.TakesUnique && table.HasUniqueKey(),
+		SeaTunnelUses: (s.TakesPrimary && key.Primary) || (s.TakesUnique && table.HasUniqueKey()),
 		Earlier:       job.OldDefaults || !job.Has(release.DefaultKeys),
 	}
 	if s.Routes {

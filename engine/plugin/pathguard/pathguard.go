@@ -206,7 +206,7 @@ func (p Paths) refuse(op, path string, tree bool) error {
 			r.path = resolve(filepath.Clean(r.path))
 		}
 		covered := within(path, r.path) && (r.names == nil || r.names.MatchString(filepath.Base(path)))
-		if covered || tree && within(r.path, path) {
+		if covered || (tree && within(r.path, path)) {
 			what := "configuration, keys or state"
 			if r.names != nil {
 				what = "logs"

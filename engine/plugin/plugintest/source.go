@@ -51,7 +51,7 @@ func (c SourceCase) splits(t *testing.T, s plugin.Source, state *plugin.State) (
 			t.Fatalf("discover: %v", err)
 		}
 		out = append(out, d.Splits...)
-		if d.Done || d.Again > 0 && len(d.Splits) == 0 {
+		if d.Done || (d.Again > 0 && len(d.Splits) == 0) {
 			break
 		}
 	}

@@ -246,7 +246,7 @@ func (w Switcher) DiscardStaging(ctx context.Context, task plugin.Task) (bool, e
 		return false, nil
 	}
 	s, err := w.stager.noted(ctx, task)
-	if err != nil || s.phase != loading && s.phase != discarded {
+	if err != nil || (s.phase != loading && s.phase != discarded) {
 		return false, err
 	}
 	if w.stager.checkTarget(s) != nil { // a restore with the right target needs the rows
@@ -402,7 +402,7 @@ func (g *stager) current(ctx context.Context, task plugin.Task) (staging, error)
 		return s, err
 	}
 	id, err := g.target.Identify(ctx, s.name)
-	if err != nil || id == s.id && s.phase != discarded {
+	if err != nil || (id == s.id && s.phase != discarded) {
 		return s, err
 	}
 	if s.phase == switching {

@@ -123,7 +123,7 @@ func partial(columns []string, rows [][]string, first int) int {
 		}
 	}
 	if first < len(rows) {
-		if n := count(columns, rows[first]); n > 1 && 2*n >= len(columns) || n > 0 && n == filled(rows[first]) {
+		if n := count(columns, rows[first]); (n > 1 && 2*n >= len(columns)) || (n > 0 && n == filled(rows[first])) {
 			return first
 		}
 	}

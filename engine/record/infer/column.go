@@ -207,6 +207,6 @@ func (c *Column) Type(hint Hint) Type {
 		out.Doubt = advice.New("its values have different types")
 	}
 	out.Marker = c.marker
-	out.Irregular = out.Irregular || out.Kind == record.String && c.forms[textvalue.Typed]
+	out.Irregular = out.Irregular || (out.Kind == record.String && c.forms[textvalue.Typed])
 	return out
 }

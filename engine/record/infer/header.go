@@ -35,7 +35,7 @@ func FindHeader(rows [][]string, given Given) Header {
 	switch {
 	case given.Mode == header.ByPosition:
 	case given.Skip > 0 && given.Skip <= len(rows):
-		if at := given.Skip - 1; given.Mode == header.ByName || 2*filled(rows[at]) > typical && isHeader(rows[at], rows[at+1:]) {
+		if at := given.Skip - 1; given.Mode == header.ByName || (2*filled(rows[at]) > typical && isHeader(rows[at], rows[at+1:])) {
 			h.At = at
 		} else if isHeader(rows[first], rows[first+1:]) {
 			h.At = first
@@ -180,7 +180,7 @@ func isHeader(row []string, below [][]string) bool {
 			typed = typed || beneath(isValue)
 		}
 	}
-	return typed || years != 1 && 2*repeated < filled(row)
+	return typed || (years != 1 && 2*repeated < filled(row))
 }
 
 // isValue reports whether a text is a number, a date or a truth value.
@@ -220,7 +220,7 @@ func Distinct(names []string) []string {
 		if name == "" {
 			name, plain = fmt.Sprintf("column%d", i+1), "column"
 		}
-		for taken[header.Fold(name)] || name != plain && given[header.Fold(name)] {
+		for taken[header.Fold(name)] || (name != plain && given[header.Fold(name)]) {
 			numbers[plain]++
 			name = fmt.Sprintf("%s_%d", plain, numbers[plain]+1)
 		}

@@ -58,7 +58,7 @@ func (s *numberStyle) add(n textvalue.Numeral, usual, written []byte) {
 	if n.Places == 0 {
 		s.wholes = true
 	} else {
-		s.varies = s.varies || s.places != 0 && s.places != n.Places
+		s.varies = s.varies || (s.places != 0 && s.places != n.Places)
 		s.places = max(s.places, n.Places)
 	}
 	if s.separated == "" && (n.Places > 0 || len(usual) < len(written)) {
@@ -133,7 +133,7 @@ func (c *Column) numberType(hint Hint) Type {
 	i, common := c.notation(), ^c.excluded
 	s := &c.numbers[i]
 	ambiguous := func(doubt, remedy *advice.Message) Type { return Type{Type: stringType, Doubt: doubt, Remedy: remedy} }
-	suggestsComma := hint == DecimalComma || hint == NoHint && s.wholes
+	suggestsComma := hint == DecimalComma || (hint == NoHint && s.wholes)
 	switch {
 	case i == 0 && s.places > 0 && common&decimalComma != 0 && suggestsComma:
 		return ambiguous(advice.New("the point in %s may separate thousands or the fraction", advice.Value(s.separated)),
@@ -176,7 +176,7 @@ func (s *numberStyle) typeOf(typed bool) Type {
 		return text
 	case fits && suggestsDecimal:
 		return decimal
-	case s.beyondDouble != "" || padded || s.places == 0 && !s.exponent:
+	case s.beyondDouble != "" || padded || (s.places == 0 && !s.exponent):
 		return Type{Type: stringType, Doubt: advice.New("no numeric type holds all of its digits"), Likely: record.Double}
 	}
 	return Type{Type: record.Of(record.Double)}

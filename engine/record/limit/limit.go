@@ -135,7 +135,7 @@ func integerCheck(kind record.Kind, n int64, upper bool) Check {
 func integerCheckOf[T ~int8 | ~int16 | ~int32 | ~int64](n int64, upper bool) Check {
 	return func(col arrow.Array, from, to int) int {
 		for i, v := range col.(interface{ Values() []T }).Values()[from:to] {
-			if v := int64(v); v < n && !upper || v > n && upper {
+			if v := int64(v); (v < n && !upper) || (v > n && upper) {
 				return from + i
 			}
 		}
@@ -147,7 +147,7 @@ func floatCheck[T float32 | float64](n float64, b Bound) Check {
 	return func(col arrow.Array, from, to int) int {
 		for i, v := range col.(interface{ Values() []T }).Values()[from:to] {
 			v := float64(v)
-			inside := b.Upper && v < n || !b.Upper && v > n // false for NaN
+			inside := (b.Upper && v < n) || (!b.Upper && v > n) // false for NaN
 			onClosedBound := !b.Open && v == n
 			if !inside && !onClosedBound {
 				return from + i
@@ -160,7 +160,7 @@ func floatCheck[T float32 | float64](n float64, b Bound) Check {
 func decimalCheck(n decimal128.Num, upper bool) Check {
 	return func(col arrow.Array, from, to int) int {
 		for i, v := range col.(*array.Decimal128).Values()[from:to] {
-			if order := v.Cmp(n); order < 0 && !upper || order > 0 && upper {
+			if order := v.Cmp(n); (order < 0 && !upper) || (order > 0 && upper) {
 				return from + i
 			}
 		}

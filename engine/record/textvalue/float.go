@@ -138,7 +138,7 @@ func appendFloat(dst []byte, f float64, size int) []byte {
 		return append(dst, "Infinity"...)
 	case math.IsInf(f, -1):
 		return append(dst, "-Infinity"...)
-	case abs == 0 || abs >= 1e-3 && abs < 1e7:
+	case abs == 0 || (abs >= 1e-3 && abs < 1e7):
 		if f == math.Trunc(f) {
 			if f == 0 && math.Signbit(f) {
 				dst = append(dst, '-')
@@ -166,7 +166,7 @@ func appendFloat(dst []byte, f float64, size int) []byte {
 		n++
 	}
 	dst = dst[:e]
-	if point := dst[start:]; len(point) == 1 || len(point) == 2 && point[0] == '-' {
+	if point := dst[start:]; len(point) == 1 || (len(point) == 2 && point[0] == '-') {
 		dst = append(dst, '.', '0')
 	}
 	return append(append(dst, 'E'), exponent[:n]...)

@@ -44,7 +44,7 @@ func scanValue(data []byte, i, depth int) (int, error) {
 	case 'n':
 		return scanWord(data, i, "null")
 	default:
-		if c == '-' || c >= '0' && c <= '9' {
+		if c == '-' || (c >= '0' && c <= '9') {
 			return scanNumber(data, i)
 		}
 	}

@@ -43,7 +43,7 @@ func readNotation(opts *option.Values) (*notation, error) {
 		decimal = ","
 	}
 	for key, text := range map[string]string{DecimalSeparatorOption.Key: decimal, ThousandsSeparatorOption.Key: thousands} {
-		if utf8.RuneCountInString(text) > 1 || strings.ContainsAny(text, "0123456789+-eE") || text == "" && key == DecimalSeparatorOption.Key {
+		if utf8.RuneCountInString(text) > 1 || strings.ContainsAny(text, "0123456789+-eE") || (text == "" && key == DecimalSeparatorOption.Key) {
 			return nil, opts.Problem(key, "one character, such as a comma", "%q cannot separate digits", text)
 		}
 	}

@@ -20,7 +20,7 @@ func ScanNumeral(text []byte) (n Numeral, ok bool) {
 	}
 	i := skipDigits(text, start)
 	n.Digits = i - start
-	if n.Digits == 0 || text[start] == '0' && (n.Digits > 1 || len(text) == 2) {
+	if n.Digits == 0 || (text[start] == '0' && (n.Digits > 1 || len(text) == 2)) {
 		return n, false
 	}
 	if i < len(text) && text[i] == '.' {
@@ -74,7 +74,7 @@ scan:
 			}
 			exponent += int(n)
 			break scan
-		case i > 0 || c != '-' && c != '+':
+		case i > 0 || (c != '-' && c != '+'):
 			return nil, 0
 		}
 	}

@@ -49,7 +49,7 @@ func (o Options) Canonical(t record.Type) func(text []byte) []byte {
 	layout := map[record.Kind]string{record.Date: "2006-01-02", record.Timestamp: "2006-01-02T15:04:05.999999999", record.Time: "15:04:05.999999999"}[t.Kind]
 	return func(text []byte) []byte {
 		parsed, err := p.Parse(string(text))
-		if err != nil || parsed.Moved && o.Strictness != Lenient {
+		if err != nil || (parsed.Moved && o.Strictness != Lenient) {
 			return text
 		}
 		return parsed.Time.AppendFormat(nil, layout)

@@ -65,7 +65,7 @@ func civil(century, rest, month, day uint) (int32, bool) {
 		return 0, false
 	}
 	year := century*100 + rest
-	if day > daysIn[month] || month == 2 && day == 29 && !leap(year) {
+	if day > daysIn[month] || (month == 2 && day == 29 && !leap(year)) {
 		return 0, false
 	}
 	if month <= 2 {
@@ -184,7 +184,7 @@ func ParseInstant(s []byte) (Instant, bool) {
 	}
 	for _, tail := range [...]int{6, 5, 3} {
 		cut := len(s) - tail
-		if cut < 14 || s[cut] != '+' && s[cut] != '-' {
+		if cut < 14 || (s[cut] != '+' && s[cut] != '-') {
 			continue
 		}
 		offset, ok := parseOffset(s[cut+1:])

@@ -24,7 +24,7 @@ func TestIntegersReadAsStrconvReadsThem(t *testing.T) {
 			rapid.Map(rapid.Int64(), func(n int64) string { return strconv.FormatInt(n, 10) })).Draw(t, "text")
 		want, err := strconv.ParseInt(s, 10, 64)
 		got, ok := ParseInt([]byte(s))
-		if ok != (err == nil) || ok && got != want {
+		if ok != (err == nil) || (ok && got != want) {
 			t.Fatalf("%q: got %d %v, want %d %v", s, got, ok, want, err)
 		}
 		if ok && string(AppendInt(nil, got)) != strconv.FormatInt(got, 10) {
@@ -41,12 +41,12 @@ func TestFloatsReadAsStrconvReadsThem(t *testing.T) {
 			rapid.Map(rapid.Float32(), func(f float32) string { return strconv.FormatFloat(float64(f), 'f', -1, 32) })).Draw(t, "text")
 		want, err := strconv.ParseFloat(s, 64)
 		got, ok := ParseDouble([]byte(s))
-		if ok != (err == nil) || ok && math.Float64bits(got) != math.Float64bits(want) {
+		if ok != (err == nil) || (ok && math.Float64bits(got) != math.Float64bits(want)) {
 			t.Fatalf("%q: got %v %v, want %v %v", s, got, ok, want, err)
 		}
 		want32, err := strconv.ParseFloat(s, 32)
 		got32, ok := ParseFloat([]byte(s))
-		if ok != (err == nil) || ok && math.Float32bits(got32) != math.Float32bits(float32(want32)) {
+		if ok != (err == nil) || (ok && math.Float32bits(got32) != math.Float32bits(float32(want32))) {
 			t.Fatalf("%q: got %v %v, want %v %v as float", s, got32, ok, want32, err)
 		}
 	})
@@ -94,7 +94,7 @@ func TestDecimalsKeepEveryDigit(t *testing.T) {
 			valid = r.IsInt() && r.Num().CmpAbs(new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(precision)), nil)) < 0
 			want = r.Num()
 		}
-		if ok != valid || ok && got.BigInt().Cmp(want) != 0 {
+		if ok != valid || (ok && got.BigInt().Cmp(want) != 0) {
 			t.Fatalf("%q as (%d, %d): got %v %v, want %v %v", s, precision, scale, got.BigInt(), ok, want, valid)
 		}
 		if !ok {

@@ -37,7 +37,7 @@ func earlierCounts(p *plan.Pipeline, m *checkpoint.Manifest) map[string]int64 {
 	}
 	for table, sinks := range sinksOf {
 		hasOtherInputs := func(i int) bool { return !slices.Equal(p.Sinks[i].Inputs, p.Sinks[sinks[0]].Inputs) }
-		equalShares := len(sinks) == 1 || m.Counters["DirtyCount#"+table] == 0 && !slices.ContainsFunc(sinks, hasOtherInputs)
+		equalShares := len(sinks) == 1 || (m.Counters["DirtyCount#"+table] == 0 && !slices.ContainsFunc(sinks, hasOtherInputs))
 		for _, i := range sinks {
 			step := plan.Step{Vertex: p.SinkVertex(i), Table: table}
 			if !equalShares {

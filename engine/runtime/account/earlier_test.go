@@ -26,7 +26,7 @@ func TestCountsThatAnOldCheckpointLacksAreDerivedOrNoted(t *testing.T) {
 			path := p.Paths()[plan.Target{Sink: 1}]
 			got := countRows(p, path, counters, counts)
 			noteLateStart(&got, p, path, counts)
-			if got.Written != c.written || !strings.HasPrefix(got.Note, c.note) || c.note == "" && got.Note != "" {
+			if got.Written != c.written || !strings.HasPrefix(got.Note, c.note) || (c.note == "" && got.Note != "") {
 				t.Errorf("with %d rejected rows, the table is %+v", c.rejected, got)
 			}
 			a.SaveIn(m)

@@ -149,7 +149,7 @@ func evidenceOf(t *comparedTarget, start TargetStart) evidence {
 	for _, at := range t.tables {
 		table := t.table(at)
 		e.keyed = e.keyed || len(table.ReplacingKey) > 0
-		e.watched = e.watched || MayRepeatKeys(table) && !start.Empty
+		e.watched = e.watched || (MayRepeatKeys(table) && !start.Empty)
 		for _, column := range table.ReplacingKey {
 			e.integers = e.integers && table.Schema.Columns[column].Type.Kind.Integer()
 		}

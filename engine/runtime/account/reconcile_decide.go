@@ -75,7 +75,7 @@ func decide(e evidence) verdict {
 		return notCompared("the source has read an unknown number of rows again after a restart")
 	}
 	v := verdict{comparison: report.CountsDiffer}
-	keyCannotMerge := !e.keyed || e.distinct && e.integers
+	keyCannotMerge := !e.keyed || (e.distinct && e.integers)
 	switch {
 	case e.rows > e.Written:
 		v.difference = rowsExtra(e.rows - e.Written)

@@ -57,7 +57,7 @@ func TestTheVerdictFollowsFromTheEvidence(t *testing.T) {
 	} {
 		v := decide(c.evidence)
 		got := fmt.Sprint(v.comparison, " ", v.difference.Code, " ", v.difference.Count, " ", v.replaced)
-		if got != c.want || !strings.Contains(v.note, c.note) || v.comparison == report.NotCompared && v.note == "" {
+		if got != c.want || !strings.Contains(v.note, c.note) || (v.comparison == report.NotCompared && v.note == "") {
 			t.Errorf("%s: got %q with the note %q, want %q with %q", name, got, v.note, c.want, c.note)
 		}
 	}

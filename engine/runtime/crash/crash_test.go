@@ -96,7 +96,7 @@ func TestACrashPointsToItsJob(t *testing.T) {
 		}
 		got, found := Previous(dir)
 		complete := got.Cause == want.Cause && got.Process == "child" && !got.At.IsZero() && strings.Contains(got.Stack, "crash_test.go")
-		if got.JobID != want.JobID || found != (want.JobID != "") || found && !complete {
+		if got.JobID != want.JobID || found != (want.JobID != "") || (found && !complete) {
 			t.Errorf("%s: %+v\n%s", death, got, output)
 		}
 	}

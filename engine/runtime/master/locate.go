@@ -198,7 +198,7 @@ func (l Locator) earlierNode(ctx context.Context, job state.Job, stored state.Jo
 	}
 	for _, run := range runs {
 		summary, unreadable := ReadPlanSummary(run.Shape)
-		if unreadable != nil || run.Status == state.Failed && run.Mode == "BATCH" { // it may have failed because of its node
+		if unreadable != nil || (run.Status == state.Failed && run.Mode == "BATCH") { // it may have failed because of its node
 			continue
 		}
 		if out, err := l.placedNode(ctx, run.ID, summary); err != nil || out != nil {

@@ -18,7 +18,7 @@ func TestAFailedJobSaysWhatItLeftBehind(t *testing.T) {
 		{[]published{{1, rerunReplaces, false}}, "1 row is already in the target. Submitting the job again replaces it"},
 		{[]published{{2, rerunRepeats, false}, {1, rerunDoubles, false}}, "3 rows are already in the target. Running the job again adds them again"},
 	} {
-		if got := remark("5", c.all, ""); !strings.Contains(got, c.want) || c.want == "" && got != "" {
+		if got := remark("5", c.all, ""); !strings.Contains(got, c.want) || (c.want == "" && got != "") {
 			t.Errorf("%v: %q, want %q", c.all, got, c.want)
 		}
 	}

@@ -67,7 +67,7 @@ func TestKnownNodeIsReplacedOnceItsLeaseExpired(t *testing.T) {
 			delete(nodes, "one")
 		}
 		to, yes := replaceNodes(Placement{"head": {Node: "n2", Incarnation: "n2.7", Addr: "h2:5801"}}, nodes, lately)
-		if yes != c.isReplaced || yes && (to["head"].Node != "new" || to["head"].Incarnation != "n2.7") {
+		if yes != c.isReplaced || (yes && (to["head"].Node != "new" || to["head"].Incarnation != "n2.7")) {
 			t.Errorf("%s: it is at %+v", c.what, to["head"])
 		}
 	}

@@ -116,7 +116,7 @@ func (w *world) trouble() {
 	case k == 14 && !w.calm:
 		w.note("the store is slow")
 		w.sluggish = w.now + w.between(simLease/4, 2*simLease)
-	case k >= 12 && n.alive || w.calm && k%2 == 0:
+	case (k >= 12 && n.alive) || (w.calm && k%2 == 0):
 		n.drain()
 	case w.calm || k < 2:
 		w.transfer()
@@ -141,11 +141,11 @@ func (w *world) partition(n *simNode) {
 	w.note("%s is cut off: out %v, in %v, from one %v", n.id, out, in, one)
 	set := func(v bool) {
 		for i := range simVoters {
-			if i == n.index || one && i != other {
+			if i == n.index || (one && i != other) {
 				continue
 			}
-			w.blocked[n.index][i] = v && out || !v && w.blocked[n.index][i] && !out
-			w.blocked[i][n.index] = v && in || !v && w.blocked[i][n.index] && !in
+			w.blocked[n.index][i] = (v && out) || (!v && w.blocked[n.index][i] && !out)
+			w.blocked[i][n.index] = (v && in) || (!v && w.blocked[i][n.index] && !in)
 		}
 	}
 	set(true)

@@ -54,7 +54,7 @@ type simPeer struct {
 
 func (n *simNode) beginLeadership() {
 	w := n.w
-	if w.raft.leader != n.index || n.leadership != nil && !n.leadership.over {
+	if w.raft.leader != n.index || (n.leadership != nil && !n.leadership.over) {
 		return
 	}
 	r := &simLeadership{n: n, peers: map[string]*simPeer{}, plans: map[string]*planning{}, unsure: inDoubt{}, since: map[sinkKey]observedStatus{}, jobs: map[string]seenJob{}}

@@ -35,7 +35,7 @@ func (n *simNode) hear(s *simSession, report *rpc.Report) {
 		}
 	}
 	late := n.w.mutant == mutantPastIncarnation
-	if p.first[incarnation] < p.proven && !late || s.number < p.number { // a late message of a process that has ended
+	if (p.first[incarnation] < p.proven && !late) || s.number < p.number { // a late message of a process that has ended
 		s.lost()
 		return
 	}

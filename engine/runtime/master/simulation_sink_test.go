@@ -111,7 +111,7 @@ func (s *sinkModel) recover(by int64, pending []checkpoint.Commit) {
 	}
 	s.recovered = max(s.recovered, by)
 	for _, name := range sortedKeys(s.staged) {
-		if (s.staged[name].attempt < by || s.w.mutant == mutantLateRecover && s.staged[name].attempt != by) && !keep[name] {
+		if (s.staged[name].attempt < by || (s.w.mutant == mutantLateRecover && s.staged[name].attempt != by)) && !keep[name] {
 			delete(s.staged, name)
 		}
 	}

@@ -107,7 +107,7 @@ func (c *simSubtask) got(s plugin.Split, ok bool) {
 }
 
 func (c *simSubtask) finishSplit() {
-	if c.at < simRows || c.flush < c.at && c.sink.kind == ledgerSink {
+	if c.at < simRows || (c.flush < c.at && c.sink.kind == ledgerSink) {
 		return
 	}
 	id, h := strconv.Itoa(c.split), c.link.head.head

@@ -102,7 +102,7 @@ type eventSlot struct {
 }
 
 func (a eventSlot) before(b eventSlot) bool {
-	return a.at < b.at || a.at == b.at && a.order < b.order
+	return a.at < b.at || (a.at == b.at && a.order < b.order)
 }
 
 func (q *eventQueue) push(at time.Duration, order uint64, e simEvent) {

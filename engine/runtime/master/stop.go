@@ -15,7 +15,7 @@ func (d *decider) decideEnding(j JobSnapshot, end state.Status) {
 	if !d.stopAttempts(j) {
 		return
 	}
-	forced := d.overdue(j) || end == state.Failed && d.isStranded(j) // no node can settle the job
+	forced := d.overdue(j) || (end == state.Failed && d.isStranded(j)) // no node can settle the job
 	if forced || d.settleAll(j, end) {
 		d.emit(End{JobID: j.Job.ID, Status: end, Error: j.Job.Error, Forced: forced})
 	}

@@ -96,7 +96,7 @@ func (a *Adjuster) adjust(ctx context.Context, task plugin.Task, b *record.Batch
 		b.Retain()
 		return adjust.Result{Batch: b}, nil
 	}
-	if a.input == nil || a.input != b.Schema && !a.input.SameRow(b.Schema) {
+	if a.input == nil || (a.input != b.Schema && !a.input.SameRow(b.Schema)) {
 		if err := a.prepare(ctx, task, b.Schema); err != nil {
 			return adjust.Result{}, err
 		}

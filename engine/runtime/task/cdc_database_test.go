@@ -184,11 +184,11 @@ func (d *simulatedDatabase) alter() {
 			return
 		}
 	}
-	if d.reading[n] > 0 || d.oldValues && (!d.passed || slices.Contains(d.added, d.schemas[n].Table())) {
+	if d.reading[n] > 0 || (d.oldValues && (!d.passed || slices.Contains(d.added, d.schemas[n].Table()))) {
 		return
 	}
 	columns := slices.Clone(d.schemas[n].Columns)
-	if d.passed && (len(columns) > 3 || len(columns) == 3 && d.random.IntN(2) == 0) {
+	if d.passed && (len(columns) > 3 || (len(columns) == 3 && d.random.IntN(2) == 0)) {
 		for id, row := range d.rows[n] {
 			row = maps.Clone(row)
 			delete(row, columns[2].Name)

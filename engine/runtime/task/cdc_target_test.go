@@ -54,7 +54,7 @@ func (t *simulatedTarget) apply(table string, changes []targetChange) {
 		id := c.Row["id"]
 		old, exists := rows[id]
 		gone := c.Kind == record.UpdateBefore || c.Kind == record.Delete
-		if t.guarantee >= plugin.TwoPhaseCommit && (exists != gone || gone && !maps.Equal(old, c.Row)) {
+		if t.guarantee >= plugin.TwoPhaseCommit && (exists != gone || (gone && !maps.Equal(old, c.Row))) {
 			t.problems = append(t.problems, fmt.Sprintf("%s: %s %v finds %v", table, c.Kind.Short(), c.Row, old))
 		}
 		switch {

@@ -72,7 +72,7 @@ func TestFailureNamesItsVertex(t *testing.T) {
 		if got.Vertex != vertex {
 			t.Errorf("vertex %d, not %d: %v", got.Vertex, vertex, err)
 		}
-		if panics := vertex == 1; panics != strings.Contains(got.Stack, "failure_test.go") || panics && got.RootCause != "panic: out of range" {
+		if panics := vertex == 1; panics != strings.Contains(got.Stack, "failure_test.go") || (panics && got.RootCause != "panic: out of range") {
 			t.Errorf("%+v", got)
 		}
 	}

@@ -96,7 +96,7 @@ func hasSaveModes(s *plan.SinkNode) bool {
 	return slices.ContainsFunc(s.Tables, func(t plan.SinkTable) bool {
 		prepares := t.TablePreparer != nil
 		counts := t.CountedSink != nil
-		return prepares || counts && t.Destination != nil
+		return prepares || (counts && t.Destination != nil)
 	})
 }
 

@@ -52,7 +52,7 @@ func foundChanges(p *plan.Plan, t plugin.Task, finished bool) state.FoundSchemaC
 	review := p.Pipelines[t.Pipeline-1].Source.Schemas
 	found := state.FoundSchemaChanges{Owner: review.Owner, JobID: t.JobID, Pipeline: int64(t.Pipeline)}
 	for _, d := range review.Drifts {
-		if d.Applied == nil || d.Approved && (!finished || review.Partial) {
+		if d.Applied == nil || (d.Approved && (!finished || review.Partial)) {
 			found.Changes = append(found.Changes, storedChange(d.Source.Table(), d.Change, p.Env.SchemaChanges == schemachange.Ignore))
 		}
 	}
@@ -151,7 +151,7 @@ func followDrift(ctx context.Context, p *plan.Pipeline, s *plan.SinkNode, task p
 	for _, out := range changesFrom(byVertex, s.Inputs) {
 		for _, t := range s.Tables {
 			alterer := t.TableAlterer
-			if alterer == nil || t.Table != out.After.Table() && len(s.Tables) > 1 {
+			if alterer == nil || (t.Table != out.After.Table() && len(s.Tables) > 1) {
 				continue
 			}
 			if err := alterer.AlterTable(ctx, task, out); err != nil {

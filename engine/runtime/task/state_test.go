@@ -96,7 +96,7 @@ func TestWriterStateIsThatOfTheCheckpoint(t *testing.T) {
 				if _, err := p.run(); err != nil && !errors.Is(err, errTest) {
 					t.Fatal(err)
 				}
-				if m := p.rows.newest(t); limit == 50 && len(m.StateBlobs()) == 0 || limit != 50 && len(m.StateBlobs()) > 0 {
+				if m := p.rows.newest(t); (limit == 50 && len(m.StateBlobs()) == 0) || (limit != 50 && len(m.StateBlobs()) > 0) {
 					t.Errorf("%d pieces", len(m.StateBlobs()))
 				}
 				p.plan.Pipelines[0].Parallelism = 1 + restarts

@@ -89,7 +89,7 @@ func (pc *PipelineCoordinator) TableProgress() *rpc.Progress {
 	}
 	firstCopy := traits.Resyncs && log == nil && pc.cfg.Manifest.Enumeration.State == nil
 	plainCopy := !traits.Unbounded && !traits.Resyncs
-	if firstCopy || plainCopy && (!e.done || out.Tables[""].Pending) {
+	if firstCopy || (plainCopy && (!e.done || out.Tables[""].Pending)) {
 		for _, t := range source.Tables {
 			if e.tables[t.Table()] == nil {
 				out.AddTable(t.Table(), rpc.TableProgress{Pending: true})

@@ -43,7 +43,7 @@ func (c *Subtask) openTransforms(ctx context.Context) error {
 		}
 		c.transforms = append(c.transforms, t) // also if one cannot be opened, so that the others are closed
 		for k, table := range node.Tables {
-			if table.Options == nil || c.scans && len(node.Tables) > 1 {
+			if table.Options == nil || (c.scans && len(node.Tables) > 1) {
 				continue
 			}
 			var err error

@@ -311,7 +311,7 @@ func overflows(op byte, a, b, result int64, int32s bool) bool {
 		return (a^b)&(a^result) < 0
 	case '*':
 		hi, lo := bits.Mul64(absU(a), absU(b))
-		return hi != 0 || lo > 1<<63 || lo == 1<<63 && (a < 0) == (b < 0)
+		return hi != 0 || lo > 1<<63 || (lo == 1<<63 && (a < 0) == (b < 0))
 	case '/':
 		return a == math.MinInt64 && b == -1
 	}

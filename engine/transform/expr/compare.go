@@ -79,7 +79,7 @@ func (c *compiler) alike(e syntax.Expr, op string, l, r *node) (*node, *node, er
 		}
 		return c.alike(e, op, l, r)
 	case op == "=" || op == "<>":
-		if l.literal && rk == record.String || r.literal && lk == record.String {
+		if (l.literal && rk == record.String) || (r.literal && lk == record.String) {
 			return c.toText(e, l), c.toText(e, r), nil
 		}
 	}
@@ -164,7 +164,7 @@ func short(n, other *node) bool {
 
 // scaled gives the constant n the scale of other, if it has no more digits than that.
 func (c *compiler) scaled(e syntax.Expr, n, other *node) *node {
-	if !n.constant() || n.isNull() || n.typ.Scale == other.typ.Scale && familyOf(n.typ.Kind) == familyOf(other.typ.Kind) {
+	if !n.constant() || n.isNull() || (n.typ.Scale == other.typ.Scale && familyOf(n.typ.Kind) == familyOf(other.typ.Kind)) {
 		return n
 	}
 	v, scale, err := numberAt(n.value, 0)
@@ -261,7 +261,7 @@ func orderedDecimals(op string, x, y exacts, dst []bool) {
 	not := op == "<=" || op == ">="
 	for i := range dst {
 		p, q := x.at(i), y.at(i)
-		less := p.HighBits() < q.HighBits() || p.HighBits() == q.HighBits() && p.LowBits() < q.LowBits()
+		less := p.HighBits() < q.HighBits() || (p.HighBits() == q.HighBits() && p.LowBits() < q.LowBits())
 		dst[i] = less != not
 	}
 }

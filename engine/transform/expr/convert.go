@@ -92,7 +92,7 @@ func runVecs(f *frame, out *vec, vecs []*vec, strict bool, set func(r *row) erro
 		if i&15 == 0 && f.fatal == nil {
 			f.fatal = f.ctx.Err()
 		}
-		if out.null != nil && out.null[i] || f.fatal != nil || !f.wanted(i) {
+		if (out.null != nil && out.null[i]) || f.fatal != nil || !f.wanted(i) {
 			if text {
 				out.endText()
 			}
@@ -207,7 +207,7 @@ func (c *compiler) toDecimal(e syntax.Expr, n *node, t record.Type) *node {
 		out.strictNulls(f.n, in)
 		x := exactsOf(in)
 		for i := range out.d {
-			if out.null != nil && out.null[i] || !f.wanted(i) {
+			if (out.null != nil && out.null[i]) || !f.wanted(i) {
 				out.d[i] = num{}
 				continue
 			}

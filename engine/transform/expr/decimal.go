@@ -97,8 +97,8 @@ func divide(x, y int64, r rounding) int64 {
 
 // step returns 1 if the remainder rounds the quotient away from zero, and 0 otherwise.
 func step(r rounding, positive, half bool) int64 {
-	pointsAway := r == ceiling && positive || r == floor && !positive
-	if r == up || r == halfUp && half || pointsAway {
+	pointsAway := (r == ceiling && positive) || (r == floor && !positive)
+	if r == up || (r == halfUp && half) || pointsAway {
 		return 1
 	}
 	return 0

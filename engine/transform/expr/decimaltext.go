@@ -89,7 +89,7 @@ func decimalOfText(text string) (num, int, error) {
 		mantissa = mantissa[1:]
 	}
 	whole, frac, _ := strings.Cut(mantissa, ".")
-	if whole == "" && frac == "" || len(mantissa) > 4096 {
+	if (whole == "" && frac == "") || len(mantissa) > 4096 {
 		return bad()
 	}
 	scale := len(frac) - exponent

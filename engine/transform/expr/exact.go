@@ -126,7 +126,7 @@ func (c *compiler) decimalArith(e syntax.Expr, op byte, t record.Type, l, r *nod
 		out.strictNulls(f.n, a, b)
 		x, y := exactsOf(a), exactsOf(b)
 		for i := range out.d {
-			if out.null != nil && out.null[i] || !f.wanted(i) {
+			if (out.null != nil && out.null[i]) || !f.wanted(i) {
 				out.d[i] = num{}
 				continue
 			}

@@ -75,7 +75,7 @@ var encodingFunctions = []builtin{
 					r.out.data = append(r.out.data[:start], out...)
 				}
 			}
-			if err != nil || !utf8.Valid(out) || charset != nil && bytes.ContainsRune(out, utf8.RuneError) {
+			if err != nil || !utf8.Valid(out) || (charset != nil && bytes.ContainsRune(out, utf8.RuneError)) {
 				return advice.Errorf("FROM_BASE64: the decoded bytes are not valid text in this character set")
 			}
 			return nil

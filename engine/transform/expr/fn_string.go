@@ -81,7 +81,7 @@ var stringFunctions = []builtin{
 					char = utf16.DecodeRune(char, rune(low))
 					s = s[4:]
 				}
-				if utf16.IsSurrogate(char) || char == utf8.RuneError && c != utf8.RuneError {
+				if utf16.IsSurrogate(char) || (char == utf8.RuneError && c != utf8.RuneError) {
 					return advice.Errorf("HEXTORAW: %04x is an unpaired surrogate", advice.Value(c))
 				}
 				r.out.data = utf8.AppendRune(r.out.data, char)

@@ -218,7 +218,7 @@ func readerOf(p *datepattern.Pattern) (record.Kind, func(text string) (time.Time
 		switch {
 		case err != nil:
 			return time.Time{}, err
-		case kind != record.Time && !got.HasDate || kind != record.Date && !got.HasTime:
+		case (kind != record.Time && !got.HasDate) || (kind != record.Date && !got.HasTime):
 			return time.Time{}, fmt.Errorf("the date pattern %q does not specify a complete %s", p, kind)
 		case got.Moved:
 			return time.Time{}, advice.Errorf("text %q: the month has no such day", advice.Value(text))

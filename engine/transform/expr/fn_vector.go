@@ -191,7 +191,7 @@ type projection struct {
 func vectorReduce(k *call) (*node, error) {
 	method, ok := k.literal(2)
 	method = strings.ToUpper(method)
-	if !ok || method != "TRUNCATE" && method != "RANDOM_PROJECTION" && method != "SPARSE_RANDOM_PROJECTION" {
+	if !ok || (method != "TRUNCATE" && method != "RANDOM_PROJECTION" && method != "SPARSE_RANDOM_PROJECTION") {
 		return nil, k.fail(2, "the method is 'TRUNCATE', 'RANDOM_PROJECTION' or 'SPARSE_RANDOM_PROJECTION'")
 	}
 	n, ok := writtenInt(k.exprs[1])

@@ -117,11 +117,11 @@ func (l *lookup[T]) mark(values []T, mask int, dst []bool) {
 // add adds the constant r, which is alike to l. It reports false if the set cannot have it.
 func (s *valueSet) add(l, r *node) bool {
 	fam := familyOf(l.typ.Kind)
-	if !r.constant() || s.left != nil && s.left != l || l.constant() {
+	if !r.constant() || (s.left != nil && s.left != l) || l.constant() {
 		return false
 	}
 	switch {
-	case fam == famInt && familyOf(r.typ.Kind) == famDecimal || fam == famDecimal && r.typ.Scale != l.typ.Scale:
+	case (fam == famInt && familyOf(r.typ.Kind) == famDecimal) || (fam == famDecimal && r.typ.Scale != l.typ.Scale):
 		s.left = l // the column cannot have such a value
 		return true
 	case fam != familyOf(r.typ.Kind):

@@ -79,7 +79,7 @@ func power(a, b float64) float64 {
 	whole, rest := math.Modf(math.Abs(b))
 	rough := math.Pow(a, b)
 	isExtreme := math.IsInf(rough, 0) || math.IsNaN(rough) || math.Abs(rough) < 0x1p-900 || math.Abs(rough) > 0x1p900
-	if whole > 1024 || a <= 0 && rest != 0 || isExtreme {
+	if whole > 1024 || (a <= 0 && rest != 0) || isExtreme {
 		return rough
 	}
 	out, factor := pair{1, 0}, pair{a, 0}

@@ -381,7 +381,7 @@ func TestAddedFunctions(t *testing.T) {
 	}
 	found := false
 	for _, f := range Functions() {
-		found = found || f.Group == "Added" && f.Usage == "TWICE_IT(x)"
+		found = found || (f.Group == "Added" && f.Usage == "TWICE_IT(x)")
 		if f.Doc == "" || f.Usage == "" {
 			t.Errorf("%s is not documented", f.Name)
 		}

@@ -50,7 +50,7 @@ func appendFloat(dst []byte, x float64, size int) []byte {
 		return append(dst, "Infinity"...)
 	case math.IsInf(x, -1):
 		return append(dst, "-Infinity"...)
-	case a == 0 || a >= 1e-3 && a < 1e7:
+	case a == 0 || (a >= 1e-3 && a < 1e7):
 		start := len(dst)
 		dst = strconv.AppendFloat(dst, x, 'f', -1, size)
 		for _, c := range dst[start:] {

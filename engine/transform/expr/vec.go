@@ -110,7 +110,7 @@ func (v *vec) allNull(n int) {
 }
 
 func (v *vec) isNull(i int) bool {
-	return v.null != nil && v.null[i&v.mask] || v.typ.Kind == record.Null
+	return (v.null != nil && v.null[i&v.mask]) || v.typ.Kind == record.Null
 }
 
 // isTrue returns a BOOLEAN value. Null counts as false.
@@ -137,7 +137,7 @@ func (v *vec) endText() { v.off = append(v.off, int32(len(v.data))) }
 func (v *vec) strictNulls(n int, args ...*vec) {
 	for _, a := range args {
 		switch {
-		case a.typ.Kind == record.Null || a.mask == 0 && a.null != nil && a.null[0]:
+		case a.typ.Kind == record.Null || (a.mask == 0 && a.null != nil && a.null[0]):
 			v.allNull(n)
 			return
 		case a.null == nil || a.mask == 0:

@@ -30,7 +30,7 @@ func TestAnswersAreFoundInWhatModelsWrite(t *testing.T) {
 		`[]`:                           "0 answers for 2 rows",
 	} {
 		found, err := elements(text, 2)
-		if got := string(bytes.Join(found, []byte("|"))); err == nil && got != want || err != nil && !strings.Contains(err.Error(), want) {
+		if got := string(bytes.Join(found, []byte("|"))); (err == nil && got != want) || (err != nil && !strings.Contains(err.Error(), want)) {
 			t.Errorf("%.100s: %s, %v", text, got, err)
 		}
 	}

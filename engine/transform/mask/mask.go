@@ -128,7 +128,7 @@ func withoutLostKeys(table *record.Schema, masks []plugin.Mask) *record.Schema {
 	}
 	out := *table
 	out.Constraints = slices.DeleteFunc(slices.Clone(table.Constraints), func(k record.ConstraintKey) bool {
-		return slices.ContainsFunc(k.Columns, lost) || k.Kind == record.PrefixKey && slices.ContainsFunc(k.Columns, hidden)
+		return slices.ContainsFunc(k.Columns, lost) || (k.Kind == record.PrefixKey && slices.ContainsFunc(k.Columns, hidden))
 	})
 	return &out
 }

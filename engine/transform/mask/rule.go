@@ -55,7 +55,7 @@ func ParseRule(text string) (Rule, error) {
 
 // accepts reports whether the rule applies to a type. Nested values have no text on which all sources agree.
 func (r Rule) accepts(t record.Type) bool {
-	return r.kind == nulled || t.Kind <= record.TimestampTZ && (r.kind == hashed || t.Kind != record.Bytes)
+	return r.kind == nulled || (t.Kind <= record.TimestampTZ && (r.kind == hashed || t.Kind != record.Bytes))
 }
 
 // column returns the definition of a column after masking. A default or a domain need not allow the masked values.

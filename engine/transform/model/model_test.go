@@ -95,7 +95,7 @@ func TestRequestsByProvider(t *testing.T) {
 			v, err = m.Embed(t.Context(), []string{"a", "b"})
 			got = fmt.Sprint(v)
 		}
-		if err != nil || got != "hi" && got != "[[1 0.5] [2]]" {
+		if err != nil || (got != "hi" && got != "[[1 0.5] [2]]") {
 			t.Errorf("%s: %q, %v", c.options, got, err)
 		}
 		if s.requests[0] != c.want {

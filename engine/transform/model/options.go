@@ -124,7 +124,7 @@ func Open(task Task, opts *option.Values, log *slog.Logger) (*Client, error) {
 	}
 	for key, address := range addresses {
 		u, err := url.Parse(address)
-		if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+		if err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https") {
 			return nil, opts.Problem(key, "", "must be an http:// or https:// address with a host, not %q", address)
 		}
 	}

@@ -106,7 +106,7 @@ func pauseOf(h http.Header, body []byte, now time.Time) time.Duration {
 		if left := h.Get(strings.Replace(name, "reset", "remaining", 1)); left == "" || left == "0" {
 			longest = max(longest, d)
 		}
-		if shortest == 0 || d > 0 && d < shortest {
+		if shortest == 0 || (d > 0 && d < shortest) {
 			shortest = d
 		}
 	}

@@ -21,7 +21,7 @@ func literal(separator string) bool {
 	}
 	branches := strings.Split(separator, "|")
 	for i, b := range branches {
-		if len(branches) > 1 && b == "" || slices.Contains(branches[:i], b) {
+		if (len(branches) > 1 && b == "") || slices.Contains(branches[:i], b) {
 			return true
 		}
 	}

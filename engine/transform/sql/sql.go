@@ -117,7 +117,7 @@ func inside(pos conf.Pos, query string, e *syntax.Error) conf.Pos {
 	if !strings.Contains(query, "\n") {
 		quote = (pos.EndCol - pos.Col - len([]rune(query))) / 2
 	}
-	if quote != 0 && quote != 1 && quote != 3 || pos.Line == 0 {
+	if (quote != 0 && quote != 1 && quote != 3) || pos.Line == 0 {
 		return pos // the text has escapes or substitutions, which change positions
 	}
 	at := pos

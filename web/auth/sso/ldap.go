@@ -237,7 +237,7 @@ func disabled(entry *ldap.Entry) bool {
 	const accountDisable = 2
 	const permanently = "000001010000Z"
 	flags, err := strconv.ParseInt(entry.GetEqualFoldAttributeValue(adFlags), 10, 64)
-	return err == nil && flags&accountDisable != 0 ||
+	return (err == nil && flags&accountDisable != 0) ||
 		entry.GetEqualFoldAttributeValue(lockedAt) == permanently ||
 		strings.EqualFold(entry.GetEqualFoldAttributeValue(locked), "true")
 }

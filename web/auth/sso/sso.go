@@ -69,7 +69,7 @@ type Result struct {
 // Loopback reports whether a host name or address is that of this host's loopback interface.
 func Loopback(host string) bool {
 	address, err := netip.ParseAddr(host)
-	return strings.EqualFold(host, "localhost") || err == nil && address.IsLoopback()
+	return strings.EqualFold(host, "localhost") || (err == nil && address.IsLoopback())
 }
 
 // clientTLS trusts the certificates of a PEM file, or without one those of the system.

@@ -93,7 +93,7 @@ func inject(s *bulk.Sink, opts *option.Values) {
 	s.Encode = func(b *record.Batch) (bulk.Encoder, error) {
 		encoder, err := encode(b)
 		return func(dst []byte, row int, remove bool) (bulk.Change, error) {
-			if fault == "drops deletes" && b.Kind(row) == record.Delete || fault == "keeps old keys" && b.Kind(row) == record.UpdateBefore {
+			if (fault == "drops deletes" && b.Kind(row) == record.Delete) || (fault == "keeps old keys" && b.Kind(row) == record.UpdateBefore) {
 				return bulk.Change{}, nil
 			}
 			if fault == "drops a row in a thousand" && rows.Add(1)%1000 == 0 {

@@ -200,7 +200,7 @@ func (c *collector) take(e *Event, kind record.RowKind, row [][]byte) {
 	}
 	f.rows++
 	f.at.Skip = f.seen
-	if f.muted[e.Table] || e.Gone && kind != record.Delete {
+	if f.muted[e.Table] || (e.Gone && kind != record.Delete) {
 		return
 	}
 	r := c.tables[e.Table]
@@ -217,7 +217,7 @@ func (c *collector) take(e *Event, kind record.RowKind, row [][]byte) {
 // as soon as any other table lacks a key.
 func (f *follower) deletesByKey(table int) bool {
 	task := f.reader.task
-	return task.Overwrites || !f.matched[table] && len(task.Targets().Prunes(f.section.Tables[table].Table())) > 0
+	return task.Overwrites || (!f.matched[table] && len(task.Targets().Prunes(f.section.Tables[table].Table())) > 0)
 }
 
 // note returns the note of a row of the window.

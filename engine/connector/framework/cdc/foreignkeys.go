@@ -144,7 +144,7 @@ func (s *source) PassCascades(met []plugin.UnloggedRule, applies func(table stri
 // unless it is a mirror, and even then its targets may have missed cascades.
 func (s *source) passCascades(met []plugin.UnloggedRule, applies func(table string) bool) []plugin.UnloggedRule {
 	s.cascades.met = met
-	if s.records != nil || s.earlier && !s.mirror {
+	if s.records != nil || (s.earlier && !s.mirror) {
 		return nil
 	}
 	s.cascades.applies = applies

@@ -189,7 +189,7 @@ func (e *enumerator) decide(ctx context.Context, last, next *section, in inciden
 	case failed: // it is being copied
 	case next.States[name].Differs != "" && rules.overwrites: // only a request ends that state
 		e.applyIncident(last, next, incident{Table: name, Request: in.Request, Prune: rules.mirror}, fixed)
-	case d.LacksValues() || d.MayLackRows() && rules.overwrites:
+	case d.LacksValues() || (d.MayLackRows() && rules.overwrites):
 		e.applyIncident(last, next, incident{Table: name, Effect: Rewrites, What: what}, fixed)
 	}
 	return nil

@@ -43,7 +43,7 @@ func (f *follower) noteRequests(ctx context.Context) error {
 	requests = slices.DeleteFunc(requests, func(r plugin.TableRequest) bool { return r.Number <= f.section.Handled })
 	revives := slices.ContainsFunc(requests, func(r plugin.TableRequest) bool { return f.section.failed(r.Table) })
 	stops := slices.ContainsFunc(requests, func(r plugin.TableRequest) bool {
-		return r.Failure != "" || r.Change != nil && r.Change.Foreign
+		return r.Failure != "" || (r.Change != nil && r.Change.Foreign)
 	})
 	if revives && !stops {
 		if f.revival == "" {
@@ -164,7 +164,7 @@ func (f *follower) onColumns(e *Event) *endReason {
 	if e.Adopted {
 		compared.Options = t.Options
 	}
-	namesChanges := len(e.Redefined) > 0 || e.Offset != "" && len(known) > 0
+	namesChanges := len(e.Redefined) > 0 || (e.Offset != "" && len(known) > 0)
 	if sameDefinition(t, &compared) && !namesChanges {
 		f.noteOptions(t, after.Options)
 		f.onAltered(e.Table, e.Effect, e.Statement)

@@ -22,7 +22,7 @@ func HasIndexKey(t *record.Schema) bool { return t.PrimaryKey != nil && t.Primar
 // AcceptsKeyless reports whether the job takes tables without a key as append-only ones, unless it FollowsKeyless.
 func AcceptsKeyless(o *option.Values) bool {
 	choice := o.String(keylessTables)
-	return choice == "append" || choice != "reject" && !o.Given("table-pattern")
+	return choice == "append" || (choice != "reject" && !o.Given("table-pattern"))
 }
 
 // FollowsKeyless reports whether the job applies the updates and deletes of tables without a primary key. A job that began with
@@ -149,7 +149,7 @@ func (f *follower) indexAsKey(t *record.Schema) []string {
 // losesIndex reports whether the columns of an index no longer identify a row after some changes, and no primary key
 // takes their place.
 func losesIndex(index []string, after *record.Schema, changes []record.ColumnChange) bool {
-	if index == nil || after.PrimaryKey != nil && after.PrimaryKey.Name != "" {
+	if index == nil || (after.PrimaryKey != nil && after.PrimaryKey.Name != "") {
 		return false
 	}
 	renamed := make([]string, len(index))

@@ -24,7 +24,7 @@ func (f *follower) checkMaskedNames(e *Event) error {
 // reusesName reports whether a Columns event gives a column a name that another one has in t, or in kept, which may be nil.
 func reusesName(e *Event, t, kept *record.Schema) bool {
 	return e.HidesRenames || slices.ContainsFunc(e.Changes, func(c record.ColumnChange) bool {
-		taken := t.Index(c.Column.Name) >= 0 || kept != nil && kept.Index(c.Column.Name) >= 0
+		taken := t.Index(c.Column.Name) >= 0 || (kept != nil && kept.Index(c.Column.Name) >= 0)
 		return c.Kind == record.RenameColumn && c.OldName != c.Column.Name && taken
 	})
 }

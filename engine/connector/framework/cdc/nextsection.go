@@ -224,7 +224,7 @@ func (e *enumerator) dropRemovedTables(next *section) (tables []*record.Schema, 
 	e.Moved = nil
 	staying := byName(tables)
 	for _, name := range next.States.names() {
-		if e.source.planned[name] == nil || staying[name] == nil && !next.failed(name) {
+		if e.source.planned[name] == nil || (staying[name] == nil && !next.failed(name)) {
 			e.rememberDefinition(next.States[name].Target)
 			if next.failed(name) {
 				depart(name, next.States[name].Target)
@@ -267,7 +267,7 @@ func (e *enumerator) admit(next *section, t *record.Schema) (byPass bool) {
 func (e *enumerator) issueSection() (plugin.Split, error) {
 	next := e.Next
 	next.Brief = next.Changed != nil || len(next.Actions) > 0 || next.Unread || e.altersTargets(next)
-	e.outdated = e.outdated || e.source.pattern != nil && e.source.planShowsExcluded(next.Tables)
+	e.outdated = e.outdated || (e.source.pattern != nil && e.source.planShowsExcluded(next.Tables))
 	next.Owned = slices.Sorted(maps.Keys(e.Owned))
 	e.Tables = next.Tables
 	e.Kept = next.Kept

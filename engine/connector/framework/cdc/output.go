@@ -30,7 +30,7 @@ func (o output) projectionFrom(from *record.Schema) (*drift.Projection, error) {
 
 // fixedColumns reports whether the rows must have the columns of the plan.
 func (r *reader) fixedColumns() bool {
-	return r.records == nil && (r.task.FixedColumns || r.task.Transformed && r.source.changes != Evolve)
+	return r.records == nil && (r.task.FixedColumns || (r.task.Transformed && r.source.changes != Evolve))
 }
 
 func (r *reader) rules(table string) rules { return r.source.rules(r.task, table, r.fixedColumns()) }
@@ -85,7 +85,7 @@ func (r *reader) output(sec *section, table int) (out output, err error) {
 	}
 	to = r.source.withMeanings(r.source.capture.Visible(to))
 	out.schema = to
-	if len(change.Changes) > 0 && !fixed || !sameShape(known, to) || out.relaxation != nil {
+	if (len(change.Changes) > 0 && !fixed) || !sameShape(known, to) || out.relaxation != nil {
 		change.Before = r.source.withMeanings(change.Before)
 		change.Changes = r.source.changesWithMeanings(name, change.Changes)
 		change.After = to

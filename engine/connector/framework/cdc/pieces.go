@@ -64,7 +64,7 @@ func lowerBound(t *record.Schema, order []string, p Piece) (key []byte, ok bool)
 // appendSortable appends a fixed-length encoding of a key value, whose bytes sort as the database sorts the values. It
 // returns false for types whose order only the database knows, such as text.
 func appendSortable(key []byte, t record.Type, v any) ([]byte, bool) {
-	if t.Kind.Integer() || t.Kind == record.Decimal && t.Scale == 0 && t.Precision <= 20 {
+	if t.Kind.Integer() || (t.Kind == record.Decimal && t.Scale == 0 && t.Precision <= 20) {
 		bits, negative, ok := integerBits(v)
 		if !ok {
 			return key, false

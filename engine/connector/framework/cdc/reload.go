@@ -164,8 +164,8 @@ func (s tableState) reviewed(why string, matched, mirror bool) tableState {
 	} else if s.Pass == 0 {
 		return s
 	}
-	keepsRows := s.Foreign || s.Differs == keptRows || !mirror && s.Differs != ""
-	mayEmpty := s.Prune || wasDeferred && !keepsRows
+	keepsRows := s.Foreign || s.Differs == keptRows || (!mirror && s.Differs != "")
+	mayEmpty := s.Prune || (wasDeferred && !keepsRows)
 	switch {
 	case !mayEmpty:
 		s.Differs = cmp.Or(s.Differs, cause+"; a table without a key is only copied into an empty target")

@@ -153,7 +153,7 @@ func (s *session) isBoundary(e *Event) bool {
 // handle applies an event, which may be nil. It returns why the section ends there, or nil.
 func (s *session) handle(ctx context.Context, e *Event, boundary bool) (*endReason, error) {
 	f := s.follower
-	if s.clearing && (e == nil || !boundary && e.Kind != Cleared) {
+	if s.clearing && (e == nil || (!boundary && e.Kind != Cleared)) {
 		return &endReason{}, nil // the next section reads the event again, after the target has deleted the rows
 	}
 	if e == nil {

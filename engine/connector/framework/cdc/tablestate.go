@@ -51,7 +51,7 @@ func reasonOf(task plugin.Task, err error) (string, advice.Packed) {
 
 // replacesRows reports whether none of the rows that the target has now will remain.
 func (s tableState) replacesRows() bool {
-	return s.Prune || s.Reload != "" || s.Deferred != "" && !s.Foreign
+	return s.Prune || s.Reload != "" || (s.Deferred != "" && !s.Foreign)
 }
 
 // pruningPass returns the record.Batch.Pass of the table's rows.
@@ -130,7 +130,7 @@ func (s tableState) after(in incident, r rules, pass int) tableState {
 	if in.Failed || in.Differs || in.Effect&Drops != 0 { // a copy would not help
 		next.Reload = ""
 	}
-	next.Foreign = in.Change.Foreign || s.Foreign && !in.Prune
+	next.Foreign = in.Change.Foreign || (s.Foreign && !in.Prune)
 	s.Leftover = cmp.Or(s.Leftover, in.Change.Leftover)
 	switch {
 	case in.Cleared && next.Failure == "":
@@ -200,7 +200,7 @@ func (s tableState) transition(in incident, r rules, pass int) tableState {
 	if r.ignoresBulk {
 		effect &= Rewrites
 	}
-	copiesAgain := r.overwrites && (r.mirror || r.evolves && effect&Rewrites != 0)
+	copiesAgain := r.overwrites && (r.mirror || (r.evolves && effect&Rewrites != 0))
 	switch {
 	case effect == 0 && !in.Missing:
 		return s

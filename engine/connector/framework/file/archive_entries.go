@@ -73,7 +73,7 @@ func (f *entryFilter) selects(m compress.Member) bool {
 func hiddenEntry(name string) bool {
 	dir, base := path.Split(path.Clean("/" + name))
 	underscored := strings.HasPrefix(base, "_") && path.Ext(base) != ""
-	return hidden(base) && !underscored || slices.ContainsFunc(strings.Split(dir, "/"), hidden)
+	return (hidden(base) && !underscored) || slices.ContainsFunc(strings.Split(dir, "/"), hidden)
 }
 
 // skipped returns the differences of the skipped entries. It must be called at the end of the archive.

@@ -134,7 +134,7 @@ func (f filter) listFile(ctx context.Context, info Info, inside string, out *lis
 
 // mayBeArchive reports whether a file of a directory must be examined before take gets it.
 func (f filter) mayBeArchive(e Info) bool {
-	if f.archives == noArchives || f.archives == namedArchives && !archive.Named(e.Path) {
+	if f.archives == noArchives || (f.archives == namedArchives && !archive.Named(e.Path)) {
 		return false
 	}
 	return e.Size > 0 && e.Unreadable == nil

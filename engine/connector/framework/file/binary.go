@@ -98,7 +98,7 @@ func (w *writer) binaryCustomName(file written) string {
 // forgetFiles keeps in next only what later transactions need.
 func (w *writer) forgetFiles() {
 	maps.DeleteFunc(w.next, func(name string, _ int) bool {
-		return w.sink.naming.unique() || w.sink.binary() && !strings.HasSuffix(name, "/")
+		return w.sink.naming.unique() || (w.sink.binary() && !strings.HasSuffix(name, "/"))
 	})
 }
 

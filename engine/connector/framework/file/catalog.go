@@ -54,7 +54,7 @@ func NewTable(c TableConfig) Table {
 	if c.Partition != nil {
 		s.layout = &layout{custom: c.Partition}
 	}
-	if c.ReplaceAll || c.ReplaceWritten && c.Partition == nil && c.Static == "" {
+	if c.ReplaceAll || (c.ReplaceWritten && c.Partition == nil && c.Static == "") {
 		s.replaces = replacesAll
 	} else if c.ReplaceWritten {
 		s.replaces = replacesPartitions

@@ -91,7 +91,7 @@ func (c Connector) connectSink(ctx context.Context, job plugin.Job, opts *option
 	if err != nil {
 		return found, err
 	}
-	if dir == "" || c.NodeBound != "" && strings.Trim(dir, "/. ") == "" {
+	if dir == "" || (c.NodeBound != "" && strings.Trim(dir, "/. ") == "") {
 		return found, opts.Problem("path", "a directory for these files", "%q cannot be the directory of a table", dir)
 	}
 	job.ReadUpload = nil // read-only

@@ -76,7 +76,7 @@ func parseFileName(opts *option.Values, table *record.Schema) ([]dirStep, error)
 // nameFiles adds the names by file_name to the sink's layout. Without a column in it, all files have the same name.
 func (s *sink) nameFiles(table *record.Schema) error {
 	steps, err := parseFileName(s.opts, table)
-	if err != nil || len(steps) == 1 && steps[0].column < 0 {
+	if err != nil || (len(steps) == 1 && steps[0].column < 0) {
 		return err
 	}
 	if s.layout == nil {

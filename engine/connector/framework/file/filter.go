@@ -126,7 +126,7 @@ func (f filter) tooRecent(e Info) bool { return !f.settled.IsZero() && e.ModTime
 
 // asksFor reports whether the options explicitly select files with an extension.
 func (f filter) asksFor(extension string) bool {
-	return strings.HasSuffix(f.extension, strings.ToLower(extension)) || f.name != nil && strings.Contains(f.name.String(), extension)
+	return strings.HasSuffix(f.extension, strings.ToLower(extension)) || (f.name != nil && strings.Contains(f.name.String(), extension))
 }
 
 func (f filter) selects(e Info) (bool, error) {

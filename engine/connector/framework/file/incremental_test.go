@@ -63,7 +63,7 @@ func TestOnlyNewFiles(t *testing.T) {
 	expect := func(options, want, problem string) {
 		t.Helper()
 		got, err := splits(options)
-		if got != want || (err != nil) != (problem != "") || err != nil && !strings.Contains(err.Error(), problem) {
+		if got != want || (err != nil) != (problem != "") || (err != nil && !strings.Contains(err.Error(), problem)) {
 			t.Errorf("%s: %q, %v; not %q", options, got, err, want)
 		}
 	}

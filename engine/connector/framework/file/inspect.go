@@ -79,7 +79,7 @@ func (c Connector) find(ctx context.Context, job plugin.Job, opts *option.Values
 func (l *inspector) find(ctx context.Context) (err error) {
 	l.sys, l.root, l.found, err = l.connector.find(ctx, l.job, l.opts)
 	decided := l.opts.Given(asDirectory.Key) || l.opts.String("file_format_type") == binaryFormat
-	if l.sys == nil || decided || !namesContainer(l.opts) && !suggestsArchives(ctx, l.sys, l.root, &l.found, err) {
+	if l.sys == nil || decided || (!namesContainer(l.opts) && !suggestsArchives(ctx, l.sys, l.root, &l.found, err)) {
 		return err
 	}
 	with := *l
@@ -300,6 +300,6 @@ func (l *inspector) survey(ctx context.Context, s *plugin.Inspection) error {
 	})
 	s.Values.DropEmpty(s.Optional)
 	s.Sampled = !all || s.Partial
-	s.Partial = s.Partial || s.Sampled && s.Format == "xml"
+	s.Partial = s.Partial || (s.Sampled && s.Format == "xml")
 	return cmp.Or(s.Values.Err(), err)
 }

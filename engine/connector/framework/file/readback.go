@@ -78,7 +78,7 @@ func (s *sink) sourceBlock(opts *option.Values, columns []record.Column) *conf.N
 	block := &conf.Node{Kind: conf.Object, Pos: opts.Pos()}
 	kind := s.format.Name()
 	for _, o := range plugin.FindSpec("source", s.connector.Name).Options {
-		if o.Key == "schema" || o.Key == "tables_configs" || isFormatOption(o.Key) && !slices.ContainsFunc(s.format.ReadOptions(), func(r option.Option) bool { return r.Key == o.Key }) {
+		if o.Key == "schema" || o.Key == "tables_configs" || (isFormatOption(o.Key) && !slices.ContainsFunc(s.format.ReadOptions(), func(r option.Option) bool { return r.Key == o.Key })) {
 			continue
 		}
 		for _, key := range append([]string{o.Key}, o.Aliases...) {
@@ -96,7 +96,7 @@ func (s *sink) sourceBlock(opts *option.Values, columns []record.Column) *conf.N
 	if kind == "xml" {
 		set("xml_row_tag", opts.String("xml_row_tag"))
 	}
-	if kind == "excel" || (kind == "csv" || kind == "text") && opts.Bool(delimited.EnableHeader.Key) {
+	if kind == "excel" || ((kind == "csv" || kind == "text") && opts.Bool(delimited.EnableHeader.Key)) {
 		set(delimited.UseHeader.Key, true)
 	}
 	if !s.hasOwnSchema() {

@@ -172,7 +172,7 @@ func (c *committer) replace(ctx context.Context, all []*transaction) error {
 // replaceOne reports whether it has emptied the directory.
 func (c *committer) replaceOne(ctx context.Context, all []*transaction, dir, marker string, first bool) (bool, error) {
 	now, err := c.read(ctx, marker)
-	if err != nil || now.Job == c.task.JobID && now.Emptied {
+	if err != nil || (now.Job == c.task.JobID && now.Emptied) {
 		return false, err
 	}
 	if now.Job != c.task.JobID { // else it was interrupted while it emptied the directory
@@ -306,7 +306,7 @@ func (s *sink) within(ctx context.Context, p string) []string {
 // emptyExcept gets the paths to keep by name and, of those inside, by identity.
 func (s *sink) emptyExcept(ctx context.Context, dir string, names []string, kept [][]string) error {
 	entries, err := s.sys.ReadDir(ctx, dir)
-	if errors.Is(err, fs.ErrNotExist) || err == nil && len(entries) == 0 {
+	if errors.Is(err, fs.ErrNotExist) || (err == nil && len(entries) == 0) {
 		return nil
 	}
 	if err != nil {

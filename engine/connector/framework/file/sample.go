@@ -47,7 +47,7 @@ func (e *enumerator) sample(ctx context.Context, t *table, size int64) (out []pl
 
 // within reports whether a sample of some bytes includes all files.
 func (f listResult) within(size int64) bool {
-	return size == plugin.WholeData || f.bytes() <= size && f.files.len() <= sampledFiles
+	return size == plugin.WholeData || (f.bytes() <= size && f.files.len() <= sampledFiles)
 }
 
 // choice is a file to look at, and in how many places.

@@ -80,7 +80,7 @@ var urlPath = lazyregexp.New(`(?s)^([A-Za-z][\w+.-]+)://(?:[^/]*@)?([^/]*)(.*)`)
 func (c Connector) pathOf(opts *option.Values, key string) (string, error) {
 	text := opts.String(key)
 	m := urlPath.FindStringSubmatch(text)
-	if m == nil || strings.HasPrefix(text, plugin.UploadPrefix) || c.NodeBound != "" && m[1] == "file" {
+	if m == nil || strings.HasPrefix(text, plugin.UploadPrefix) || (c.NodeBound != "" && m[1] == "file") {
 		return text, nil
 	}
 	if c.Scheme == nil || !slices.Contains(c.Scheme.Names, strings.ToLower(m[1])) || strings.EqualFold(m[1], "ftps") { // a path cannot turn TLS on

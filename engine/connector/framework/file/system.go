@@ -109,7 +109,7 @@ type Connector struct {
 // bound returns the affinity to the node that has the files below roots, if only one node has them. If a root
 // contains an expression, whose value is not known yet, it uses the directory before it.
 func (c Connector) bound(roots ...string) plugin.NodeAffinity {
-	if c.NodeBound == "" || len(roots) > 0 && !slices.ContainsFunc(roots, func(root string) bool { return !strings.HasPrefix(root, plugin.UploadPrefix) }) {
+	if c.NodeBound == "" || (len(roots) > 0 && !slices.ContainsFunc(roots, func(root string) bool { return !strings.HasPrefix(root, plugin.UploadPrefix) })) {
 		return plugin.NodeAffinity{}
 	}
 	b := plugin.NodeAffinity{Reason: c.NodeBound}

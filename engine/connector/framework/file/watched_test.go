@@ -50,7 +50,7 @@ func TestFilesThatAreStillWrittenAreNoticed(t *testing.T) {
 			if !retry.IsPermanent(err) {
 				t.Errorf("%q: it would be tried again", c.before)
 			}
-		} else if err != nil || !strings.Contains(log.String(), c.warning) || c.warning == "" && log.Len() > 0 {
+		} else if err != nil || !strings.Contains(log.String(), c.warning) || (c.warning == "" && log.Len() > 0) {
 			t.Errorf("%q and %q: %v, log %s", c.before, c.added, err, log.String())
 		}
 		if err := r.Close(); err != nil {

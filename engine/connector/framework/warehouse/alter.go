@@ -201,7 +201,7 @@ func (e evolution) modification(stored *fit.Column, c record.ColumnChange) ([]Al
 	}
 	wider := record.Wider(from, to)
 	replaceable := e.change.Disposable && e.shards == nil
-	sameFamily := from.Kind == to.Kind || from.Kind.Integer() && to.Kind.Integer()
+	sameFamily := from.Kind == to.Kind || (from.Kind.Integer() && to.Kind.Integer())
 	replacement := []Alteration{
 		{Kind: record.DropColumn, Column: stored.Name},
 		{Kind: record.AddColumn, Column: stored.Name, Declared: declared},

@@ -58,7 +58,7 @@ func (s *Sink) bind(t *Table) (*binding, error) {
 
 // sameLayout reports whether the rows of both bindings can be in one load.
 func (b *binding) sameLayout(other *binding) bool {
-	return b == other || b.Schema.SameRow(other.Schema) && slices.Equal(b.Key, other.Key)
+	return b == other || (b.Schema.SameRow(other.Schema) && slices.Equal(b.Key, other.Key))
 }
 
 // lastPerKey replaces the batches of a load by batches with only the last row of each key.

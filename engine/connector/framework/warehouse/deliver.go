@@ -56,7 +56,7 @@ func (w *Writer) loadAccepted(ctx context.Context, l Load) error {
 		return err
 	}
 	needsBisection := refusal.Row < 0 && n > 1
-	if refusal.Row >= n || needsBisection && !w.allowsRejected {
+	if refusal.Row >= n || (needsBisection && !w.allowsRejected) {
 		return retry.Permanent(refusal.Err)
 	}
 	if needsBisection {

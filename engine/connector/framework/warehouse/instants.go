@@ -57,7 +57,7 @@ func (s *Sink) isOldKey(t *Table, in record.Column, stored fit.Column) bool {
 func (s *Sink) createsExact(in record.Column) bool {
 	_, shifted := fit.ShiftOf(in, in.Name, nil)
 	mayShiftLater := in.LocalZone != nil // another run may deliver them as local times
-	if !shifted && !mayShiftLater || !s.CreatesInstants || !s.Job.Has(release.ZonedInstants) {
+	if (!shifted && !mayShiftLater) || !s.CreatesInstants || !s.Job.Has(release.ZonedInstants) {
 		return false
 	}
 	if s.rebuilt == nil {

@@ -151,7 +151,7 @@ func (s *Sink) Shared() bool { return len(s.block.inputs[s.Path]) > 1 }
 
 // Prunable implements plugin.Pruner.
 func (s *Sink) Prunable() string {
-	if !s.Upsert || s.Shared() || s.Stored != nil && s.Stored.Unprunable {
+	if !s.Upsert || s.Shared() || (s.Stored != nil && s.Stored.Unprunable) {
 		return ""
 	}
 	return s.Path.String()

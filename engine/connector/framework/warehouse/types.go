@@ -24,7 +24,7 @@ func (s *Sink) declare(c record.Column, key bool, old *fit.Column) (string, erro
 	if old != nil {
 		native = s.isNative(*old)
 	}
-	c.NotNull = key || c.NotNull && !s.Job.Captured
+	c.NotNull = key || (c.NotNull && !s.Job.Captured)
 	declared, err := s.Server.Declare(c, key, native)
 	return declared, retry.Permanent(err)
 }

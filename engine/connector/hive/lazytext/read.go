@@ -127,7 +127,7 @@ func (l *lines) split(data []byte, atEOF bool) (advance int, line []byte, _ erro
 		}
 		line = line[:i]
 	}
-	if len(data) == 0 || !ended && !atEOF {
+	if len(data) == 0 || (!ended && !atEOF) {
 		return 0, nil, nil
 	}
 	l.start, l.next = l.next, l.next+int64(advance)

@@ -51,7 +51,7 @@ func (d *Deletes) scope(f *File) string {
 // For returns the delete files that apply to a data file.
 func (d *Deletes) For(data *File) []*File {
 	return slices.DeleteFunc(slices.Concat(d.byScope[data.Path], d.byScope[data.PartitionKey()], d.byScope[""]), func(f *File) bool {
-		return f.Sequence < data.Sequence || f.Sequence == data.Sequence && f.Content == ice.EntryContentEqDeletes
+		return f.Sequence < data.Sequence || (f.Sequence == data.Sequence && f.Content == ice.EntryContentEqDeletes)
 	})
 }
 

@@ -100,7 +100,7 @@ func (f *Files) List(ctx context.Context, location string) (files, dirs []string
 func (f *Files) Remove(ctx context.Context, locations ...string) (err error) {
 	for i := 0; i < len(locations) && err == nil; i++ {
 		err = unlessMissing(f.do(ctx, locations[i], func(sys system, name string) error {
-			if err := sys.Remove(ctx, name); err != nil || i+1 < len(locations) && path.Dir(locations[i+1]) == path.Dir(locations[i]) {
+			if err := sys.Remove(ctx, name); err != nil || (i+1 < len(locations) && path.Dir(locations[i+1]) == path.Dir(locations[i])) {
 				return err
 			}
 			return sys.Sync(ctx, path.Dir(name))

@@ -67,7 +67,7 @@ func planExpiry(m *catalog.Metadata, branch string, limit int, now time.Time) (e
 	kept := map[int64]bool{}
 	for _, ref := range m.Refs {
 		for i, s := range m.Ancestors(ref.Snapshot) {
-			if i == 0 || ref.Type == "branch" && (i < cmp.Or(ref.MinSnapshots, least) || now.UnixMilli()-s.Time <= ref.MaxSnapshotAge) {
+			if i == 0 || (ref.Type == "branch" && (i < cmp.Or(ref.MinSnapshots, least) || now.UnixMilli()-s.Time <= ref.MaxSnapshotAge)) {
 				kept[s.ID] = true
 			}
 		}
@@ -82,7 +82,7 @@ func planExpiry(m *catalog.Metadata, branch string, limit int, now time.Time) (e
 	slices.SortFunc(expired, func(a, b *catalog.Snapshot) int {
 		return cmp.Or(cmp.Compare(a.Sequence, b.Sequence), cmp.Compare(a.Time, b.Time))
 	})
-	if len(expired) == 0 || len(expired) < minExpired && now.UnixMilli()-expired[0].Time < age+age/10 {
+	if len(expired) == 0 || (len(expired) < minExpired && now.UnixMilli()-expired[0].Time < age+age/10) {
 		return nil, nil
 	}
 	return expired[:min(len(expired), maxExpired)], nil

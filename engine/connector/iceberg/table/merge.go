@@ -208,7 +208,7 @@ func (e *Edit) deleteFrom(ctx context.Context, index *datafile.Deletes, data *da
 			return err
 		}
 		all.Or(deleted)
-		if vector || f.Target != "" && f.Rows <= max(smallDeletes, 4*size) {
+		if vector || (f.Target != "" && f.Rows <= max(smallDeletes, 4*size)) {
 			content.Or(deleted)
 			if f.Target != "" {
 				absorbed, size = append(absorbed, f), size+f.Rows

@@ -17,7 +17,7 @@ func (c Config) Zone() *time.Location {
 
 // StoresInstants reports whether a column of the connection's database converts local times by the zone of the session.
 func (c Config) StoresInstants(column record.Column) bool {
-	return column.Type.Kind == record.TimestampTZ || c.Target.Product.MySQLProtocol() && strings.HasPrefix(column.Source, "timestamp")
+	return column.Type.Kind == record.TimestampTZ || (c.Target.Product.MySQLProtocol() && strings.HasPrefix(column.Source, "timestamp"))
 }
 
 // LocalZone returns the zone in which the connection reads a column of instants as local times, or nil.

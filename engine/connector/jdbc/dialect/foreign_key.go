@@ -28,7 +28,7 @@ type ForeignKey struct {
 
 // Acts reports whether the database changes rows of the child when rows of the parent are deleted or updated.
 func (k ForeignKey) Acts() bool {
-	return k.OnDelete != "" && k.OnDelete != "RESTRICT" || k.OnUpdate != "" && k.OnUpdate != "RESTRICT"
+	return (k.OnDelete != "" && k.OnDelete != "RESTRICT") || (k.OnUpdate != "" && k.OnUpdate != "RESTRICT")
 }
 
 // Move takes the rows of a staging table to their table.
@@ -111,7 +111,7 @@ func (m Moves) Verify(ctx context.Context, conn *sql.Conn, chosen func(ForeignKe
 	for _, k := range m.ForeignKeys {
 		child, movesChild := moves[k.From]
 		parent, movesParent := moves[k.To]
-		if !chosen(k) || !movesChild && !(movesParent && m.Replace) {
+		if !chosen(k) || (!movesChild && !(movesParent && m.Replace)) {
 			continue
 		}
 		if !movesChild {

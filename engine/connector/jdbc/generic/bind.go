@@ -70,7 +70,7 @@ func (d *database) floatValue(tag bridge.Tag, f float64) (driver.Value, error) {
 }
 
 func (d *database) timeValue(tag bridge.Tag, at time.Time) (driver.Value, error) {
-	if !validYear(at.Unix()) || tag == bridge.Time && at.Unix() >= secondsPerDay {
+	if !validYear(at.Unix()) || (tag == bridge.Time && at.Unix() >= secondsPerDay) {
 		return nil, advice.Errorf("the date or time is out of range")
 	}
 	if year, month, day := at.Date(); !d.javaTime && year == 1582 && month == time.October && 4 < day && day < 15 {

@@ -71,7 +71,7 @@ func (d *database) about(ctx context.Context, conn *bridge.Conn, kind string, pa
 		return nil, nil
 	}
 	return slices.DeleteFunc(rows, func(row []string) bool {
-		return !d.SameName(row[fieldTable], path.Table) || path.Schema != "" && !d.SameName(row[fieldSchema], path.Schema)
+		return !d.SameName(row[fieldTable], path.Table) || (path.Schema != "" && !d.SameName(row[fieldSchema], path.Schema))
 	}), err
 }
 

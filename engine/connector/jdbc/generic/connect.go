@@ -205,7 +205,7 @@ var serverURL = lazyregexp.New(`(?i)^jdbc:\w+:((tcp|ssl|hsqls?|https?):)?//`)
 // IsEmbedded reports whether the database of a URL runs on the node, with the node's access to files.
 func IsEmbedded(url string) bool {
 	isDuckDB := strings.HasPrefix(strings.ToLower(url), "jdbc:duckdb:") // it has no server
-	return isDuckDB || embeddedURL.MatchString(url) && !serverURL.MatchString(url)
+	return isDuckDB || (embeddedURL.MatchString(url) && !serverURL.MatchString(url))
 }
 
 func (*database) NodeBound(c dialect.Endpoint) string {

@@ -178,7 +178,7 @@ func TestURLs(t *testing.T) {
 	} {
 		d, c := New(Options{URL: url}), dialect.Endpoint{URL: url}
 		db, err := d.Open(c)
-		if (err != nil) != (want == "") || err == nil && (db.Close() != nil || d.Location(c)[0] != want) || strings.Contains(c.Shown(), "sh") {
+		if (err != nil) != (want == "") || (err == nil && (db.Close() != nil || d.Location(c)[0] != want)) || strings.Contains(c.Shown(), "sh") {
 			t.Errorf("%s: %v, %v, %s", url, err, d.Location(c), c.Shown())
 		}
 	}

@@ -36,7 +36,7 @@ func (d *database) Table(path record.TablePath) string {
 }
 
 func (d *database) SameName(a, b string) bool {
-	return a == b || d.ignoresCase && strings.EqualFold(a, b)
+	return a == b || (d.ignoresCase && strings.EqualFold(a, b))
 }
 
 // Hash is never used, see dialect.Bridged.

@@ -76,7 +76,7 @@ type Target struct {
 // SessionZone returns the time zone of the sessions that write or read, or nil for UTC. Those that read whole tables stay in UTC,
 // in which no hour repeats and which every server knows.
 func (t *Target) SessionZone(write bool) *time.Location {
-	if t.Zone == time.UTC || !write && !t.OwnSQL {
+	if t.Zone == time.UTC || (!write && !t.OwnSQL) {
 		return nil
 	}
 	return t.Zone

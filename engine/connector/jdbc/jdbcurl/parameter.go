@@ -247,7 +247,7 @@ func zone(name, value string) (*time.Location, error) {
 	offset := strings.TrimPrefix(strings.TrimPrefix(strings.ToUpper(text), "GMT"), "UTC")
 	for _, layout := range []string{"-07:00", "-0700", "-07"} {
 		padded := offset
-		if len(offset) == 2 || len(offset) > 2 && offset[2] == ':' { // +8, +8:00
+		if len(offset) == 2 || (len(offset) > 2 && offset[2] == ':') { // +8, +8:00
 			padded = offset[:1] + "0" + offset[1:]
 		}
 		if at, err := time.Parse(layout, padded); err == nil {

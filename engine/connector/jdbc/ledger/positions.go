@@ -108,7 +108,7 @@ func (s *splitPositions) of(row *ledgerRow) record.Position {
 	switch {
 	case row == nil && !s.shared:
 		return record.Position{}
-	case row == nil || s.shared && s.anchor.at.After(row.at):
+	case row == nil || (s.shared && s.anchor.at.After(row.at)):
 		return s.anchor.at
 	}
 	return row.at
@@ -143,7 +143,7 @@ func (p *Positions) advance(s *splitPositions, row *ledgerRow, to record.Positio
 		s.moved = append(s.moved, row)
 		row.moved = true
 	}
-	s.done = s.done || to.Done && row == s.anchor
+	s.done = s.done || (to.Done && row == s.anchor)
 }
 
 // advanceAll applies a position that comes without rows. Only the end of a split goes to the rows of its tables.

@@ -98,7 +98,7 @@ func (m *migration) openObjects(ctx context.Context, conn *sql.Conn, to report.R
 	}
 	empty := begins && m.options.Scope == schema.ObjectsIfEmpty && c.targetIsEmpty()
 	continues := c.created.Has(beganEmpty) && slices.ContainsFunc(c.tables, func(t objectTable) bool { return t.created })
-	c.creates = m.options.Scope == schema.AllObjects || m.options.Scope == schema.ObjectsIfEmpty && (empty || continues)
+	c.creates = m.options.Scope == schema.AllObjects || (m.options.Scope == schema.ObjectsIfEmpty && (empty || continues))
 	c.reviews = m.options.Scope == schema.ObjectsIfEmpty && !m.defined.Follows() && (attends || c.privileges)
 	if empty {
 		return c, schema.RecordCreated(ctx, conn, c.d, beganEmpty)
@@ -161,8 +161,8 @@ func (c *objectCopy) readTables(ctx context.Context) error {
 		return err
 	}
 	for i, t := range c.defined.Targets() {
-		moved := t.Path.Schema != "" && t.Path.Schema != cmp.Or(paths[i].Schema, c.target.Schema) ||
-			t.Path.Database != "" && t.Path.Database != c.target.Database
+		moved := (t.Path.Schema != "" && t.Path.Schema != cmp.Or(paths[i].Schema, c.target.Schema)) ||
+			(t.Path.Database != "" && t.Path.Database != c.target.Database)
 		c.tables = append(c.tables, objectTable{
 			name:    paths[i].Table,
 			renamed: c.native && (moved || t.Path.Table != paths[i].Table),
@@ -197,7 +197,7 @@ func (c *objectCopy) plan() {
 		c.suspended[o.source] = c.recorded(suspendedObject, o)
 	}
 	for _, o := range c.objects {
-		o.owned = c.keepsOwner(o) || c.suspended[o.source] && c.recorded(ownedObject, o)
+		o.owned = c.keepsOwner(o) || (c.suspended[o.source] && c.recorded(ownedObject, o))
 		c.decide(o)
 		if o.creatable() && !o.WithTable && o.Omit == "" && !o.present() && !c.wants(o) {
 			o.Omit = "the target was not empty"
@@ -209,12 +209,12 @@ func (c *objectCopy) plan() {
 
 // wants reports whether this copy is responsible for an object.
 func (c *objectCopy) wants(o *plannedObject) bool {
-	returns := c.suspended[o.source] || o.Detail && o.needed(c.suspended) != ""
-	return c.creates && !o.WithTable || returns || c.refreshes(o)
+	returns := c.suspended[o.source] || (o.Detail && o.needed(c.suspended) != "")
+	return (c.creates && !o.WithTable) || returns || c.refreshes(o)
 }
 
 // lists reports whether this copy reports an object that the target lacks.
-func (c *objectCopy) lists(o *plannedObject) bool { return c.wants(o) || c.reviews && !o.WithTable }
+func (c *objectCopy) lists(o *plannedObject) bool { return c.wants(o) || (c.reviews && !o.WithTable) }
 
 func (c *objectCopy) refreshes(o *plannedObject) bool {
 	return o.Refreshed && c.migration.options.Scope != schema.NoObjects && c.recorded(lastingObject, o)
@@ -291,7 +291,7 @@ func (c *objectCopy) finish(ctx context.Context) error {
 	if c == nil {
 		return nil
 	}
-	unsettled := func(o *plannedObject) bool { return c.pending(o) || o.differs() || c.reviews && o.lacking() }
+	unsettled := func(o *plannedObject) bool { return c.pending(o) || o.differs() || (c.reviews && o.lacking()) }
 	if slices.ContainsFunc(c.objects, unsettled) { // the tables may have brought some along
 		if err := c.readTarget(ctx); err != nil {
 			return err

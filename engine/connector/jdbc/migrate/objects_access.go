@@ -32,10 +32,10 @@ func (p *objectPolicy) missingAccess(o *plannedObject) (setOwner string, grants 
 
 // copyAccess copies the owners and grants if the job asks for that, and reports those that the target lacks in one difference.
 func (c *objectCopy) copyAccess(ctx context.Context) error {
-	if !c.native || !c.creates && !c.privileges {
+	if !c.native || (!c.creates && !c.privileges) {
 		return nil
 	}
-	mayBeNew := func(o *plannedObject) bool { return o.made || o.existing == nil && o.Access.Owner != "" }
+	mayBeNew := func(o *plannedObject) bool { return o.made || (o.existing == nil && o.Access.Owner != "") }
 	if slices.ContainsFunc(c.objects, mayBeNew) {
 		if err := c.readTarget(ctx); err != nil {
 			return err

@@ -18,7 +18,7 @@ func (c *objectCopy) pending(o *plannedObject) bool {
 	if o.WithTable && !c.suspended[o.source] {
 		return false
 	}
-	repeats := c.refreshes(o) || o.Kind == dialect.LargeObjects && c.creates
+	repeats := c.refreshes(o) || (o.Kind == dialect.LargeObjects && c.creates)
 	return o.creatable() && o.Partitioning == nil && o.Omit == "" && !o.made && (o.existing == nil || repeats)
 }
 

@@ -23,7 +23,7 @@ func (c *objectCopy) suspend(ctx context.Context) error {
 				return err
 			}
 		}
-		if slices.Contains(c.removed, o) || c.suspended[o.source] && o.existing == nil {
+		if slices.Contains(c.removed, o) || (c.suspended[o.source] && o.existing == nil) {
 			missing = append(missing, o.About()+" of table "+c.tables[o.Table].name)
 		}
 	}

@@ -81,7 +81,7 @@ func (t *viewTranslator) view(o dialect.DatabaseObject) *translatedView {
 func (t *viewTranslator) relation(uses []dialect.Use, name []string) (sqltext.Relation, bool) {
 	last, qualifier := name[len(name)-1], strings.Join(name[:len(name)-1], ".")
 	isNamed := func(other string) bool {
-		return other == last || t.defined.Flavor() == sqltext.SQLite && strings.EqualFold(other, last)
+		return other == last || (t.defined.Flavor() == sqltext.SQLite && strings.EqualFold(other, last))
 	}
 	view := slices.IndexFunc(t.objects, func(o dialect.DatabaseObject) bool { return o.Query != "" && isNamed(o.Name) })
 	if view >= 0 && qualifier == "" {
@@ -96,7 +96,7 @@ func (t *viewTranslator) relation(uses []dialect.Use, name []string) (sqltext.Re
 			return sqltext.Relation{}, false
 		}
 		path := t.paths[use.Table]
-		if !isNamed(path.Table) || qualifier != "" && qualifier != path.Schema || use.Table == table {
+		if !isNamed(path.Table) || (qualifier != "" && qualifier != path.Schema) || use.Table == table {
 			continue
 		}
 		if table != dialect.Outside {

@@ -97,7 +97,7 @@ func (family) OutOfRange(err error) bool {
 	if !fromServer {
 		return errors.Is(err, errNoNumber)
 	}
-	return e.Number == 1264 || e.Number == 1292 && strings.HasPrefix(e.Message, "Incorrect date")
+	return e.Number == 1264 || (e.Number == 1292 && strings.HasPrefix(e.Message, "Incorrect date"))
 }
 
 func isMissingTable(err error) bool {

@@ -128,7 +128,7 @@ func mysqlTokens(text string) []mysqlToken {
 			end = min(end+1, len(text))
 			out = append(out, mysqlToken{text: "''"})
 		case beginsWord(c):
-			for end < len(text) && (beginsWord(text[end]) || '0' <= text[end] && text[end] <= '9') {
+			for end < len(text) && (beginsWord(text[end]) || ('0' <= text[end] && text[end] <= '9')) {
 				end++
 			}
 			out = append(out, mysqlToken{text: strings.ToLower(text[:end])})

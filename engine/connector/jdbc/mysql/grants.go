@@ -102,8 +102,8 @@ func visibleDependents(grants []string, database string) (triggers, foreignKeys 
 		}
 		privileges, global := strings.Split(m[1], ", "), m[2] == ""
 		trigger := slices.Contains(privileges, "TRIGGER") || slices.Contains(privileges, "ALL PRIVILEGES")
-		triggers = triggers || trigger && (global || strings.ReplaceAll(m[2], `\_`, "_") == database)
-		foreignKeys = foreignKeys || global && (trigger || slices.Contains(privileges, "REFERENCES"))
+		triggers = triggers || (trigger && (global || strings.ReplaceAll(m[2], `\_`, "_") == database))
+		foreignKeys = foreignKeys || (global && (trigger || slices.Contains(privileges, "REFERENCES")))
 	}
 	return triggers, foreignKeys
 }

@@ -25,7 +25,7 @@ func hiddenObjects(grants []string, database string) []dialect.DatabaseObject {
 	var held []string
 	for _, grant := range grants {
 		m := mysqlGrant.FindStringSubmatch(grant)
-		if m == nil || m[2] != "" && !grantCovers(m[2], database) {
+		if m == nil || (m[2] != "" && !grantCovers(m[2], database)) {
 			continue
 		}
 		for privilege := range strings.SplitSeq(m[1], ",") {

@@ -121,7 +121,7 @@ func jsonToken(text []byte) (token, rest []byte) {
 	return text[:end], text[end:]
 }
 
-func startsNumber(text []byte) bool { return text[0] == '-' || text[0] >= '0' && text[0] <= '9' }
+func startsNumber(text []byte) bool { return text[0] == '-' || (text[0] >= '0' && text[0] <= '9') }
 
 // parsesExactly reports whether the server's parser keeps all numbers of a document. It does so if their digits and their power of ten
 // both fit a double. verbatim says that trailing zeros count: they mark a decimal in a document from MySQL.
@@ -132,7 +132,7 @@ func parsesExactly(document []byte, verbatim bool) bool {
 		if !startsNumber(token) || isInteger(token) {
 			continue
 		}
-		if len(token) > 15 || bytes.ContainsAny(token, "eE") || verbatim && hasTrailingZero(token) {
+		if len(token) > 15 || bytes.ContainsAny(token, "eE") || (verbatim && hasTrailingZero(token)) {
 			return false
 		}
 	}
@@ -207,7 +207,7 @@ func appendJSONNumber(dst, number []byte, verbatim bool) ([]byte, error) {
 	switch {
 	case decimal && (!shortest || wasDecimal):
 		return append(dst, text...), nil
-	case shortest || len(digits) <= 17 && printsAs(len(digits)-1):
+	case shortest || (len(digits) <= 17 && printsAs(len(digits)-1)):
 		return strconv.AppendFloat(dst, f, 'e', -1, 64), nil
 	}
 	return dst, advice.Errorf("MySQL's JSON type would round the number %.80s; %s", advice.Value(text), keepAsText)

@@ -84,7 +84,7 @@ func (d server) addGrants(ctx context.Context, conn *sql.Conn, out *dialect.Obje
 		access := dialect.Access{Grants: granted[object]}
 		at := slices.IndexFunc(out.All, func(o dialect.DatabaseObject) bool {
 			isRelation := o.Kind == dialect.View || o.Kind == sequenceKind
-			return o.Name == name && (o.Kind == kind || isRelation && kind == dialect.TableObject)
+			return o.Name == name && (o.Kind == kind || (isRelation && kind == dialect.TableObject))
 		})
 		o := dialect.DatabaseObject{Kind: kind, Name: name, Table: dialect.Outside, Phase: dialect.AfterTables, Access: access}
 		if kind == dialect.TableObject {

@@ -140,7 +140,7 @@ func (c *objectCatalog) viewText(text, view string) string {
 	done := 0
 	for i, t := range ts {
 		qualifies := t.Text[0] == '`' && t.Name() == c.database && ts.At(i+1).Is(".") && !ts.At(i-1).Is(".")
-		namesObject := i == 0 && ts.At(2).Name() == view || ts.At(i+3).Is(".", "(") || ts.At(i-1).Is("FROM", "JOIN")
+		namesObject := (i == 0 && ts.At(2).Name() == view) || ts.At(i+3).Is(".", "(") || ts.At(i-1).Is("FROM", "JOIN")
 		if qualifies && (namesObject || !isAlsoTable) {
 			out.WriteString(text[done:t.Start])
 			done = ts[i+1].End

@@ -108,11 +108,11 @@ func (d family) Kept(c record.Column) (string, bool) {
 		return c.Source, true
 	}
 	m := mysqlFull.FindStringSubmatch(c.Source)
-	if m == nil || m[2] == "" && slices.Contains([]string{"char", "varchar", "binary", "varbinary", "decimal", "bit"}, m[1]) {
+	if m == nil || (m[2] == "" && slices.Contains([]string{"char", "varchar", "binary", "varbinary", "decimal", "bit"}, m[1])) {
 		return "", false
 	}
 	was, _ := parseType(c.Source).typeOf(d.target)
-	return c.Source, c.Verbatim || was.Kind == c.Type.Kind && was.Precision == c.Type.Precision && was.Scale == c.Type.Scale
+	return c.Source, c.Verbatim || (was.Kind == c.Type.Kind && was.Precision == c.Type.Precision && was.Scale == c.Type.Scale)
 }
 
 // maxMySQLKey is the length of an indexed prefix, and of texts in a key that is not sized as a whole.
@@ -120,7 +120,7 @@ const maxMySQLKey = 255
 
 // DeclareKey declares texts and bytes with a length.
 func (d family) DeclareKey(c record.Column, from string) (string, error) {
-	if c.Type.Kind != record.String && c.Type.Kind != record.Bytes || textForm(c) {
+	if (c.Type.Kind != record.String && c.Type.Kind != record.Bytes) || textForm(c) {
 		return d.Declare(c, false)
 	}
 	if _, ok := d.Kept(c); ok && c.Length != nil && *c.Length <= 768 && mysqlOrMariaDB(from) {

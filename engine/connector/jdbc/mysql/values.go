@@ -150,7 +150,7 @@ func quoted(dst, text []byte, backslashes bool) []byte {
 	dst = append(dst, '\'')
 	from := 0
 	for i, c := range text {
-		if c == '\'' || c == '\\' && backslashes {
+		if c == '\'' || (c == '\\' && backslashes) {
 			dst = append(append(dst, text[from:i]...), c)
 			from = i
 		}

@@ -46,7 +46,7 @@ func (c pgConnector) Connect(ctx context.Context) (driver.Conn, error) {
 	conn, err := pgconn.ConnectConfig(ctx, config)
 	if err != nil {
 		err = pgConnectError{err}
-		if dialect.WrongCertificate(err) || len(c.config.Fallbacks) == 0 && strings.Contains(err.Error(), "server refused TLS connection") {
+		if dialect.WrongCertificate(err) || (len(c.config.Fallbacks) == 0 && strings.Contains(err.Error(), "server refused TLS connection")) {
 			err = dialect.SetupError{Err: err}
 		}
 		return nil, err

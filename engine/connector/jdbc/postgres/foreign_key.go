@@ -76,7 +76,7 @@ func (d server) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Move
 	}
 	// The server would delete the orphans of a key that acts. It refuses the others by itself, also in tables that the user may not read.
 	if err := m.Verify(ctx, conn, func(k dialect.ForeignKey) bool {
-		return k.Acts() || k.From != dialect.Outside && k.To != dialect.Outside
+		return k.Acts() || (k.From != dialect.Outside && k.To != dialect.Outside)
 	}); err != nil {
 		return err
 	}

@@ -362,7 +362,7 @@ func (r *objectRow) object(s spelling) dialect.DatabaseObject {
 		Omit:         r.omit,
 		Fingerprint:  fingerprint(r.SQL + " " + r.Then),
 		Alters:       r.Alters,
-		Detail:       r.Detail || strings.HasPrefix(r.Holder, "partitioning") && r.Alters,
+		Detail:       r.Detail || (strings.HasPrefix(r.Holder, "partitioning") && r.Alters),
 		Refreshed:    r.Kind == "contents" || r.Kind == string(dialect.LargeObjects),
 		WithTable:    r.WithTable,
 		Suspend:      statements(r.Suspend),

@@ -228,7 +228,7 @@ func (d family) Retype(table string, was, c record.Column, typ string) string {
 		value += "::text"
 	}
 	steps := []string{fmt.Sprintf("%s TYPE %s USING %s::%s", column, typ, value, typ)}
-	if was.Default != nil || value != d.Quote(c.Name) && (was.Type.Kind != c.Type.Kind || !assignable(was.Source, typ)) { // an expression as the default has no cast either
+	if was.Default != nil || (value != d.Quote(c.Name) && (was.Type.Kind != c.Type.Kind || !assignable(was.Source, typ))) { // an expression as the default has no cast either
 		steps = []string{column + " DROP DEFAULT", steps[0]}
 		if value, ok := dialect.DefaultValue(c, typ); ok && c.Default != nil {
 			steps = append(steps, column+" SET DEFAULT "+d.Constant(value, typ))
@@ -242,7 +242,7 @@ func (d family) Retype(table string, was, c record.Column, typ string) string {
 
 // hasTemporalCast reports whether PostgreSQL casts between two kinds of dates and times. It does so only if they have a part in common.
 func hasTemporalCast(from, to record.Kind) bool {
-	disjoint := from == record.Time || from == record.Date && to == record.Time
+	disjoint := from == record.Time || (from == record.Date && to == record.Time)
 	return from.Temporal() && to.Temporal() && !disjoint
 }
 
@@ -250,7 +250,7 @@ func hasTemporalCast(from, to record.Kind) bool {
 func assignable(from, to string) bool {
 	base := func(typ string) string { return typeModifier.ReplaceAllString(strings.ToLower(typ), "") }
 	from, to = base(from), base(to)
-	return from == to || strings.HasPrefix(from, "json") && strings.HasPrefix(to, "json") ||
+	return from == to || (strings.HasPrefix(from, "json") && strings.HasPrefix(to, "json")) ||
 		slices.Contains([]string{"text", "varchar", "character varying", "char", "character", "bpchar"}, to)
 }
 

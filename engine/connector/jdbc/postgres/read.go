@@ -182,7 +182,7 @@ func (r *pgReader) Text(column int) string {
 	switch {
 	case v == nil:
 		return "null"
-	case r.formats[column] == 0 || c.Type.Kind == record.String && c.OID != pgUUID:
+	case r.formats[column] == 0 || (c.Type.Kind == record.String && c.OID != pgUUID):
 		return strconv.Quote(string(v))
 	case c.Type.Kind == record.SmallInt && len(v) == 2:
 		return fmt.Sprint(int16(binary.BigEndian.Uint16(v)))

@@ -41,7 +41,7 @@ func (s *Table) Alterations(table *record.Schema, change record.ColumnChange, kn
 		}
 		return s.DropColumn(table.Columns[was].Name), nil
 	case record.RenameColumn:
-		if was >= 0 && (is < 0 || is == was && table.Columns[was].Name != after) {
+		if was >= 0 && (is < 0 || (is == was && table.Columns[was].Name != after)) {
 			out = append(out, s.renameColumn(table.Columns[was].Name, after))
 			is = was
 		}
@@ -180,7 +180,7 @@ func (s *Table) modification(stored, c record.Column, key bool) ([]string, error
 	}
 	c.Comment = cmp.Or(c.Comment, stored.Comment)
 	from, to := stored.Type.Kind, c.Type.Kind
-	defaultFits := from == to || to == record.String || from.Numeric() && to.Numeric()
+	defaultFits := from == to || to == record.String || (from.Numeric() && to.Numeric())
 	if c.Default == nil && defaultFits {
 		c.Default = stored.Default
 	}

@@ -157,7 +157,7 @@ func (c *catalogs) extraTables() (out []finding) {
 		created := c.created.HasTable(path)
 		for place := range places {
 			place.Table = path.Table
-			created = created || path.Schema == "" && c.created.HasTable(place)
+			created = created || (path.Schema == "" && c.created.HasTable(place))
 		}
 		if created || c.coversSource() {
 			out = append(out, finding{Difference: extra("table " + name), listing: !created})

@@ -54,8 +54,8 @@ func (t *tableComparison) compareClauses(p *columnPair) {
 	for _, kind := range t.comparedKinds() {
 		want, wanted := p.wanted[kind]
 		has, present := p.has[kind]
-		agrees := want == has || !p.exact && kind == dialect.AutoIncrement
-		if !wanted || present && agrees {
+		agrees := want == has || (!p.exact && kind == dialect.AutoIncrement)
+		if !wanted || (present && agrees) {
 			continue
 		}
 		about := aboutOf(kind)

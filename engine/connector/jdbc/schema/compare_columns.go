@@ -44,7 +44,7 @@ func (t *tableComparison) newPair(input int, want, stored record.Column) *column
 	}
 	for _, c := range t.has.Clauses {
 		_, isWanted := p.wanted[c.Kind]
-		if c.Column == stored.Name && (c.Native != "" || isWanted && c.Kind == dialect.AutoIncrement) {
+		if c.Column == stored.Name && (c.Native != "" || (isWanted && c.Kind == dialect.AutoIncrement)) {
 			p.has[c.Kind] = c.Native
 		}
 	}
@@ -216,7 +216,7 @@ func (t *tableComparison) compareComment(column, want, has string, p *columnPair
 		about = "the comment of column " + column
 	}
 	f := finding{Difference: ofColumn(unequal(about, want, has), column), about: about, allowed: true}
-	f.quiet = !t.native && (want == "" || has != "" && strings.HasPrefix(want, has)) // MySQL cuts long comments
+	f.quiet = !t.native && (want == "" || (has != "" && strings.HasPrefix(want, has))) // MySQL cuts long comments
 	if p != nil {
 		f.statements = t.alteration(p, dialect.ColumnEdit{Action: dialect.SetComment})
 	} else {

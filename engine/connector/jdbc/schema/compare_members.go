@@ -76,7 +76,7 @@ func (t *tableComparison) withoutUnwritten(stored []member) []member {
 	for _, m := range t.unwritten() {
 		at := slices.IndexFunc(stored, func(has member) bool {
 			sameName := m.name != "" && has.name == m.name
-			return has.kind == m.kind && (sameName || m.columns != nil && slices.Equal(has.columns, m.columns))
+			return has.kind == m.kind && (sameName || (m.columns != nil && slices.Equal(has.columns, m.columns)))
 		})
 		if at >= 0 {
 			stored = slices.Delete(stored, at, at+1)
@@ -100,9 +100,9 @@ func (t *tableComparison) covered(want member, stored []member) bool {
 	serves := func(has member) bool {
 		isLookup := want.kind == dialect.IndexMember && has.kind == dialect.IndexMember && !want.unique
 		leading := has.columns[:min(len(has.columns), len(want.columns))]
-		return want.sameEffect(has) || isLookup && slices.Equal(leading, want.columns)
+		return want.sameEffect(has) || (isLookup && slices.Equal(leading, want.columns))
 	}
-	return slices.ContainsFunc(stored, serves) || want.kind == dialect.CheckMember && slices.ContainsFunc(t.has.Clauses, isEnum)
+	return slices.ContainsFunc(stored, serves) || (want.kind == dialect.CheckMember && slices.ContainsFunc(t.has.Clauses, isEnum))
 }
 
 // mayDrop reports whether the copy has created a member. It creates the key with the table.
@@ -112,7 +112,7 @@ func (t *tableComparison) mayDrop(has member) bool {
 
 // refusesRows reports whether a member may refuse rows, and is not the key by which rows are written.
 func (t *tableComparison) refusesRows(has member) bool {
-	isKey := has.primary || has.unique && slices.Equal(fold(has.columns), fold(t.table.Names(t.table.Keys)))
+	isKey := has.primary || (has.unique && slices.Equal(fold(has.columns), fold(t.table.Names(t.table.Keys))))
 	return !isKey && (has.unique || has.kind != dialect.IndexMember)
 }
 
@@ -122,7 +122,7 @@ func (t *tableComparison) extraMember(has member, wanted []member) {
 	f.relaxes = t.refusesRows(has)
 	f.acts = has.acts && !slices.ContainsFunc(wanted, has.sameEffect)
 	// Frameworks add indexes that only one engine needs, and checks for what another engine's types imply.
-	harmless := has.kind == dialect.IndexMember && !has.unique || slices.ContainsFunc(wanted, has.sameEffect) || t.standsForUnsigned(has)
+	harmless := (has.kind == dialect.IndexMember && !has.unique) || slices.ContainsFunc(wanted, has.sameEffect) || t.standsForUnsigned(has)
 	f.quiet = !t.native && harmless
 	if has.kind == dialect.IndexMember && !t.table.CreatesIndexes {
 		return

@@ -137,7 +137,7 @@ func (s *Table) columnDefinitions(layout *dialect.Layout, parts mergedParts) []s
 		typ := cmp.Or(parts.types[i], layout.Columns[i].Type)
 		line := s.Dialect.Quote(s.Columns[i]) + " " + typ + dialect.Collate(typ, layout.Columns[i].Collation) + parts.clauses[i]
 		switch {
-		case c.NotNull || s.NotNull && slices.Contains(s.Keys, i):
+		case c.NotNull || (s.NotNull && slices.Contains(s.Keys, i)):
 			line += " NOT NULL"
 		case declarer != nil && c.Sink == "" && strings.HasPrefix(strings.ToLower(typ), "timestamp"):
 			line += " NULL" // older servers would store the current time for null

@@ -141,7 +141,7 @@ func (t *derivedTable) indexes(source []dialect.Index) (out []dialect.Index) {
 		index.Create.Tail = u.renameIn(t, index.Create.Tail)
 		isPlain := func(k record.ConstraintKey) bool { return k.Name == index.Name && k.Kind != record.PrefixKey }
 		suitsHashes := index.Primary || slices.ContainsFunc(t.Source.Constraints, isPlain)
-		if u.worst > plugin.Hashed || u.worst == plugin.Hashed && !suitsHashes {
+		if u.worst > plugin.Hashed || (u.worst == plugin.Hashed && !suitsHashes) {
 			t.omit("index "+index.Name, u)
 			continue
 		}

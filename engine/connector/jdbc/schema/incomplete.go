@@ -135,7 +135,7 @@ func (g *design) earlyIndexes(input *record.Schema, defined *Definitions) []addi
 	if defined.follows { // the job may never end, so the table gets the indexes that it would without create_constraints
 		return slices.DeleteFunc(g.indexes, func(a addition) bool {
 			sameName := func(k record.ConstraintKey) bool { return k.Name == a.name }
-			return a.late || g.native && !slices.ContainsFunc(input.Constraints, sameName)
+			return a.late || (g.native && !slices.ContainsFunc(input.Constraints, sameName))
 		})
 	}
 	referenced := defined.referenced[defined.at[input.Table()]] != nil

@@ -85,7 +85,7 @@ func (s *Table) columnLoss(i int, declared string) (report.Difference, bool) {
 // exceedsNumbers reports whether a column has decimals that the database can keep only as text.
 func (s *Table) exceedsNumbers(c record.Column) bool {
 	digits := s.Dialect.Traits().NumberDigits
-	return digits > 0 && (c.Numeral != nil || c.Type.Kind == record.Decimal && c.Type.Precision > digits)
+	return digits > 0 && (c.Numeral != nil || (c.Type.Kind == record.Decimal && c.Type.Precision > digits))
 }
 
 // loss returns what the values of an input column lose in a declared type, or false.
@@ -149,7 +149,7 @@ func ignoresCase(c record.Column) bool {
 		return false
 	}
 	byCollation := isCaseless(c.Collation) || strings.EqualFold(c.Native.Collation, "NOCASE")
-	return byCollation && textType.MatchString(c.Source) || c.Source == "citext"
+	return (byCollation && textType.MatchString(c.Source)) || c.Source == "citext"
 }
 
 // isCaseless reports whether a collation of MySQL or MariaDB ignores case. One with two levels of weights has none for case.

@@ -39,7 +39,7 @@ func (c *Comparison) Differences(ctx context.Context, pending bool) ([]report.Di
 	}
 	var out []report.Difference
 	for _, f := range findings {
-		removable := f.awaited || f.allowed && f.statements != nil
+		removable := f.awaited || (f.allowed && f.statements != nil)
 		if !f.quiet && !(pending && (removable || f.chosen)) {
 			out = append(out, c.difference(f))
 		}
@@ -76,7 +76,7 @@ func (c *Comparison) Precede(ctx context.Context, changes []record.ColumnChange)
 	})
 	_, err = c.revise(ctx, func(f finding) bool {
 		precedes := func(change record.ColumnChange) bool { return change.Column.Name == f.precedes }
-		return f.design == nil && f.relaxes || slices.ContainsFunc(added, precedes)
+		return (f.design == nil && f.relaxes) || slices.ContainsFunc(added, precedes)
 	})
 	if err != nil {
 		return err
@@ -149,7 +149,7 @@ func (c *Comparison) revise(ctx context.Context, chosen func(finding) bool) ([]f
 		tried, changed := map[string]bool{}, false
 		for _, f := range findings {
 			text := f.text()
-			isRepeated := tried[text] || f.quiet && c.applied[text]
+			isRepeated := tried[text] || (f.quiet && c.applied[text])
 			if !f.allowed || text == "" || !chosen(f) || isRepeated {
 				continue
 			}

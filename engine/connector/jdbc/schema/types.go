@@ -35,7 +35,7 @@ var parsingCatalogs = []string{"MySQL", "TiDB", "OceanBase", "CockroachDB", "Mon
 // IsParsedJSON reports whether an input column has JSON values in which no object can repeat a key.
 func (s *Table) IsParsedJSON(c record.Column) bool {
 	checkedText := strings.HasPrefix(c.Source, "longtext") // MariaDB's JSON
-	return c.Content == record.JSON && (c.Source == "jsonb" || slices.Contains(parsingCatalogs, s.Input.Catalog) && !checkedText)
+	return c.Content == record.JSON && (c.Source == "jsonb" || (slices.Contains(parsingCatalogs, s.Input.Catalog) && !checkedText))
 }
 
 // fixedLengths has the contents whose texts all have one length.
@@ -66,7 +66,7 @@ func (s *Table) hasNativeType(stored, c record.Column) bool {
 	compatible, _ := s.Dialect.Declare(c, false) // it has a rule if the native one has
 	typ, known := s.Dialect.TypeTable().Find(dialect.StoredType(stored))
 	madeForContent := known && c.Type.Kind == record.String && typ.Holds[0] == typemap.ClassOf(c)
-	return madeForContent || native != compatible && strings.EqualFold(native, dialect.StoredType(stored))
+	return madeForContent || (native != compatible && strings.EqualFold(native, dialect.StoredType(stored)))
 }
 
 // fixedTextCollation returns the collation for a column of a type. The texts of a CHAR for UUIDs or ObjectIds have no spaces to

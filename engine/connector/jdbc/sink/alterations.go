@@ -40,7 +40,7 @@ func columnExample(table, column, declared string) string {
 
 // findInserted describes the table of a custom query that is a plain INSERT, as the sink that would write it.
 func (w *tableWriter) findInserted(ctx context.Context) {
-	if w.s.own == nil || dialect.IsBridged(w.d) || w.inserted != nil && w.inserted.Input == w.s.Input {
+	if w.s.own == nil || dialect.IsBridged(w.d) || (w.inserted != nil && w.inserted.Input == w.s.Input) {
 		return
 	}
 	inserted := *w.s

@@ -45,7 +45,7 @@ func (w *writer) tieCascades() (reached []*tableWriter) {
 			if child == nil { // cascade.follow fails
 				continue
 			}
-			hasForeignKeys := parent.link != nil && parent.link.hasForeignKeys || child.link != nil && child.link.hasForeignKeys
+			hasForeignKeys := (parent.link != nil && parent.link.hasForeignKeys) || (child.link != nil && child.link.hasForeignKeys)
 			w.joinLinks(parent, child)
 			parent.link.hasForeignKeys = hasForeignKeys
 			reached = append(reached, child)
@@ -155,7 +155,7 @@ func (c *cascade) follow(ctx context.Context, k *record.Cascade, parents []keyUp
 		return nil
 	}
 	deleted := parents[0].after == nil
-	if k.Action(deleted) == "" || !deleted && depth > maxUpdateDepth {
+	if k.Action(deleted) == "" || (!deleted && depth > maxUpdateDepth) {
 		return nil
 	}
 	child := c.w.tableOf(k.Table)
@@ -221,7 +221,7 @@ func (c *cascade) act(ctx context.Context, k *record.Cascade, child *tableWriter
 	}
 	for _, next := range k.Next {
 		changesKey := slices.ContainsFunc(next.ParentColumns, func(name string) bool { return slices.Contains(k.Columns, name) })
-		if next.Action(removes) == "" || !removes && !changesKey {
+		if next.Action(removes) == "" || (!removes && !changesKey) {
 			continue
 		}
 		changed, err := child.selectKeys(ctx, tables, next.ParentColumns, where(0), before)

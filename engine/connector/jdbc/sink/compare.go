@@ -102,7 +102,7 @@ func (w *tableWriter) mayRelax() bool { return w.s.followsDefinitions() && !w.co
 // table was created. It reports whether the attempt is to be repeated.
 func (w *tableWriter) relax(ctx context.Context, failed error) (bool, error) {
 	refusedRows := errors.Is(failed, errMayRelax)
-	if w == nil || !w.mayRelax() || !refusedRows && !retry.IsPermanent(failed) {
+	if w == nil || !w.mayRelax() || (!refusedRows && !retry.IsPermanent(failed)) {
 		return false, nil
 	}
 	w.compared = true

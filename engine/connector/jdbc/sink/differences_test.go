@@ -223,7 +223,7 @@ func TestATableThatDropsRowsIsReportedUnlessItIsCounted(t *testing.T) {
 		"(id INT PRIMARY KEY, v TEXT)" + oldRow + "; CREATE TRIGGER skip BEFORE INSERT ON t BEGIN SELECT RAISE(IGNORE); END": true,
 	} {
 		found := copyDifferences(t, from, "table_path = t", jdbctest.SQLiteFile(t, "CREATE TABLE t "+definition), generated)
-		if reported := len(found) == 1 && found[0].Code == report.TargetDiscards; reported != want || !want && len(found) > 0 {
+		if reported := len(found) == 1 && found[0].Code == report.TargetDiscards; reported != want || (!want && len(found) > 0) {
 			t.Errorf("%s: the differences are %+v", definition, found)
 		}
 	}

@@ -58,7 +58,7 @@ func (s *sink) hasShiftedTimes() bool {
 }
 
 func (s *sink) holdsInstants(c record.Column) bool {
-	return s.c.StoresInstants(c) || c.Type.Kind == record.Array && c.Type.Elem.Kind == record.TimestampTZ
+	return s.c.StoresInstants(c) || (c.Type.Kind == record.Array && c.Type.Elem.Kind == record.TimestampTZ)
 }
 
 func inUniqueKey(table *record.Schema, column string) bool {
@@ -87,7 +87,7 @@ func (s *sink) declaredTable() *record.Schema {
 // reportShiftedTimes names the columns whose instants the sink cannot correct, or not all of them.
 // info is nil if the table does not exist.
 func (s *sink) reportShiftedTimes(info *dialect.TableInfo, to report.Reporter) {
-	if info == nil && s.own != nil || !s.hasShiftedTimes() {
+	if (info == nil && s.own != nil) || !s.hasShiftedTimes() {
 		return
 	}
 	if info == nil {

@@ -72,7 +72,7 @@ func (s *sink) inspectKey(ctx context.Context, key []string) (keys.Target, error
 		missing = keys.Created
 	}
 	file := s.Dialect.File(s.c.Endpoint)
-	if _, err := os.Stat(file); file != "" && err != nil || s.modes.Recreates() {
+	if _, err := os.Stat(file); (file != "" && err != nil) || s.modes.Recreates() {
 		return missing, nil
 	}
 	db, conn, err := connection.Open(ctx, s.Dialect, s.c.ForProbe())

@@ -200,7 +200,7 @@ func (s *sink) changesKind(change *record.SchemaChange, after *sink) bool {
 	}
 	lost := change.Before.PrimaryKey != nil && change.After.PrimaryKey == nil
 	staysPrimary := change.Before.PrimaryKey != nil && !cdc.HasIndexKey(change.Before) && after.NotNull
-	return lost || schemadiff.Has(change.Changes, record.ChangeKey) && !staysPrimary
+	return lost || (schemadiff.Has(change.Changes, record.ChangeKey) && !staysPrimary)
 }
 
 // alterKind is alter for a change of which changesKind is true.

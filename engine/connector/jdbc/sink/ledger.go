@@ -31,7 +31,7 @@ func (s *sink) chooseLedger(job plugin.Job, opts *option.Values) error {
 	switch {
 	case s.required && s.retries > 0:
 		return opts.Problem("max_retries", "0", "must be 0 with is_exactly_once")
-	case s.required || job.Replayable && opts.Bool("is_exactly_once") && s.Dialect.LedgerDDL(name) != "":
+	case s.required || (job.Replayable && opts.Bool("is_exactly_once") && s.Dialect.LedgerDDL(name) != ""):
 		s.ledger = name
 	}
 	return nil

@@ -83,7 +83,7 @@ func TestAJobIsExactlyOnceIfItMayKeepALedger(t *testing.T) {
 				if err := write(t, defaultSink(t, db.job, in, generated), task, batch(t, in, "+I|1|a", "+I|1|a", "+I|2|b")); err != nil {
 					t.Fatal(err)
 				}
-				if c.reason != "" && (strings.Count(log.String(), "\n") != 1 || !strings.Contains(log.String(), c.reason)) || c.reason == "" && log.Len() > 0 {
+				if (c.reason != "" && (strings.Count(log.String(), "\n") != 1 || !strings.Contains(log.String(), c.reason))) || (c.reason == "" && log.Len() > 0) {
 					t.Errorf("log: %q, want %q", log.String(), c.reason)
 				}
 				jdbctest.WantRows(t, jdbctest.Rows(t, db.admin, "SELECT count(*) FROM t"), want)

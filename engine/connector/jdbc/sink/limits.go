@@ -63,7 +63,7 @@ func (s *sink) retypes(c record.Column) bool {
 // limitsOf returns the range of the column that input column i is written to. Precision stays zero, see rounding.go.
 func (s *sink) limitsOf(info *dialect.TableInfo, i int, retyped bool) fit.Limits {
 	declared, stored := s.declaredType(info, i)
-	notNull := stored != nil && stored.NotNull || stored == nil && s.Input.Columns[i].NotNull
+	notNull := (stored != nil && stored.NotNull) || (stored == nil && s.Input.Columns[i].NotNull)
 	if stored == nil || retyped {
 		declared, _ = s.declaredType(nil, i)
 	}

@@ -78,7 +78,7 @@ func TestColumnsThatDoNotKeepTexts(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if n := strings.Count(log.String(), "column=name"); warned != (n == 2) || !warned && n > 0 {
+		if n := strings.Count(log.String(), "column=name"); warned != (n == 2) || (!warned && n > 0) {
 			t.Errorf("%s: %s", text, log.String())
 		}
 	}

@@ -61,7 +61,7 @@ func (s *sink) reportLooseKey(ctx context.Context, conn *sql.Conn, info *dialect
 // reportDiscards reports an existing table that is defined to drop rows silently, unless its count will show the loss.
 func (s *sink) reportDiscards(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, task plugin.Task) {
 	d := s.Dialect.Abilities().Discarder
-	if d == nil || s.own != nil || s.startsEmpty(info) && !s.block.continuous() {
+	if d == nil || s.own != nil || (s.startsEmpty(info) && !s.block.continuous()) {
 		return
 	}
 	var key []string

@@ -65,7 +65,7 @@ func TestMySQLTablesAreSizedAsAWhole(t *testing.T) {
 				t.Fatalf("%s: %v", name, err)
 			}
 			jdbctest.WantRows(t, jdbctest.Rows(t, db, "SELECT CHAR_LENGTH(c0) FROM t_"+name), fmt.Sprint(c.size), fmt.Sprint(c.size))
-			if !strings.Contains(log.String(), c.warning) || c.warning == "" && strings.Contains(log.String(), "index") {
+			if !strings.Contains(log.String(), c.warning) || (c.warning == "" && strings.Contains(log.String(), "index")) {
 				t.Errorf("%s: the log is %q, want %q", name, &log, c.warning)
 			}
 		}

@@ -74,7 +74,7 @@ func TestMariaDBLoadsRows(t *testing.T) {
 				t.Parallel()
 				db := jdbctest.MySQLDB(t, part, append([]string{table}, c.before...)...)
 				loads, inserts, refused := loaded(t, db, c.text, schema, lines(c.rows)...)
-				if part == "mariadb" && loads == 0 || inserts > 0 != (c.inserts || part == "mysql") || len(refused) != c.refused {
+				if (part == "mariadb" && loads == 0) || inserts > 0 != (c.inserts || part == "mysql") || len(refused) != c.refused {
 					t.Errorf("%d LOAD DATA, %d INSERT, refused %q", loads, inserts, refused)
 				}
 				other := jdbctest.MySQLDB(t, part, append([]string{table}, c.before...)...) // by INSERT

@@ -42,7 +42,7 @@ func TestMySQLTablesKeepWhatTheUserCannotSee(t *testing.T) {
 					jdbctest.Exec(t, other, "CREATE TABLE child (id int, FOREIGN KEY (id) REFERENCES "+jdbctest.Rows(t, db, "SELECT DATABASE()")[0]+".t (id) ON DELETE CASCADE)", "INSERT INTO child VALUES (1), (100)")
 				}
 				err := write(t, defaultSink(t, user, schema, dropping), plugintest.Task(t, 1), batch(t, schema, many(3, nil)...))
-				if !c.trigger && (c.global == "REFERENCES" || c.global == "SELECT" && part == "mysql") { // the user sees that the key cascades
+				if !c.trigger && (c.global == "REFERENCES" || (c.global == "SELECT" && part == "mysql")) { // the user sees that the key cascades
 					if err == nil || !strings.Contains(err.Error(), "child") {
 						t.Errorf("got %v, want an error that names the other table", err)
 					}

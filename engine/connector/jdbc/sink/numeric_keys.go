@@ -16,7 +16,7 @@ var numberType = lazyregexp.New(`(?i)^(numeric|number|dec|money)`)
 func (s *sink) numericKeyTests(i int, stored *record.Column, declared string, p fit.Precision) []*narrowColumn {
 	in := s.Input.Columns[i]
 	storedAsNumber := stored != nil && stored.Type.Kind.Numeric() && s.Dialect.Traits().Typed
-	numeric := p.Kind == record.Decimal && !p.Array || storedAsNumber
+	numeric := (p.Kind == record.Decimal && !p.Array) || storedAsNumber
 	if !numeric || in.Type.Kind != record.String || in.Numeral != nil {
 		return nil
 	}

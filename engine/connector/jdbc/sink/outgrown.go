@@ -14,7 +14,7 @@ import (
 // startsOver reports whether a job is a new copy that writes every row of its source.
 func startsOver(job plugin.Job) bool {
 	continues := job.KeepsTypes || job.Started
-	keepsOtherRows := job.Captured && !job.Mirror || job.Origin == nil || job.Origin.Traits().OnlyNew
+	keepsOtherRows := (job.Captured && !job.Mirror) || job.Origin == nil || job.Origin.Traits().OnlyNew
 	return job.NativeTypes && !continues && !keepsOtherRows
 }
 

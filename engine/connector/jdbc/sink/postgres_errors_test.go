@@ -29,7 +29,7 @@ func TestPostgresErrorsSayWhatToDo(t *testing.T) {
 	wrong := regexp.MustCompile("password=[^&]*").ReplaceAllLiteralString(db, "password=s3cret")
 	_, err := openSource(t, wrong, "table_path = orders")
 	jdbctest.WantError(t, err, "password authentication failed", "check the options user and password")
-	if !retry.IsPermanent(err) && !strings.Contains(err.Error(), "test.conf") || strings.Contains(err.Error(), "s3cret") {
+	if (!retry.IsPermanent(err) && !strings.Contains(err.Error(), "test.conf")) || strings.Contains(err.Error(), "s3cret") {
 		t.Errorf("the job would try again, or the password is shown: %v", err)
 	}
 	_, err = openSource(t, strings.Replace(db, "/parts?", "/nowhere?", 1), "table_path = orders")

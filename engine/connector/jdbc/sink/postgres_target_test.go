@@ -50,7 +50,7 @@ func TestPostgresConvertsFewAndManyRowsAlike(t *testing.T) {
 			}
 			rejected, _ := pgCopyTo(t, source, db, fmt.Sprint("generate_sink_sql = true\n", "table = t", i))
 			got := append(jdbctest.Rows(t, db, fmt.Sprint("SELECT v::text FROM t", i)), rejected...)
-			if len(got) != n || got[0] != c.want && (len(rejected) < n || !strings.Contains(got[0], c.want)) {
+			if len(got) != n || (got[0] != c.want && (len(rejected) < n || !strings.Contains(got[0], c.want))) {
 				t.Errorf("%s into %s: %q, want %s", c.value, c.to, got, c.want)
 			}
 		}

@@ -264,7 +264,7 @@ func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.Ta
 	prepared.redefined = p.task.Redefined
 	prepared.Report = p.task.Report
 	s = &prepared
-	if s.own == nil && (s.modes.Recreates() || info == nil && s.modes.Creates()) {
+	if s.own == nil && (s.modes.Recreates() || (info == nil && s.modes.Creates())) {
 		s.reportDefaults(p.task)
 	}
 	if s.stages() && s.modes.Recreates() { // a writer will create the table, and report nothing
@@ -277,7 +277,7 @@ func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.Ta
 	}
 	step := s.modes.DataStep()
 	harmlessToRepeat := step == savemode.KeepRows || step == savemode.RequireKey
-	if p.ledger == nil || s.stages() || fenced && harmlessToRepeat {
+	if p.ledger == nil || s.stages() || (fenced && harmlessToRepeat) {
 		return s.applySaveModes(ctx, p.conn, info)
 	}
 	name := s.Input.Table() + p.task.Revision // a changed job may give the table another target

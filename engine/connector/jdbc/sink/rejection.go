@@ -97,7 +97,7 @@ func hasNUL(b *record.Batch, row int) bool {
 		if !ok || texts.IsNull(row) {
 			continue
 		}
-		if text := texts.Value(row); strings.Contains(text, "\x00") || c.Content == record.JSON && strings.Contains(text, `\u0000`) {
+		if text := texts.Value(row); strings.Contains(text, "\x00") || (c.Content == record.JSON && strings.Contains(text, `\u0000`)) {
 			return true
 		}
 	}

@@ -89,7 +89,7 @@ func (s *sink) roundingTest(i int, declared string, p fit.Precision) *narrowColu
 	}
 	const microsecondDigits = 6
 	c := &narrowColumn{index: i, declared: declared, exact: exact}
-	c.widest = p.Kind.Temporal() && p.Scale >= microsecondDigits || in.Numeral != nil
+	c.widest = (p.Kind.Temporal() && p.Scale >= microsecondDigits) || in.Numeral != nil
 	switch s.rounding {
 	case plugin.RoundAllow:
 		c.allowed = true
@@ -121,7 +121,7 @@ func (s *sink) keepsType(i int, declared string) bool {
 func usualRounding(t record.Type, p fit.Precision, stored bool) bool {
 	switch t.Kind {
 	case record.Float, record.Double:
-		return p.Fixed && p.Scale > 0 || !p.Fixed && !stored
+		return (p.Fixed && p.Scale > 0) || (!p.Fixed && !stored)
 	case record.Time:
 		return !stored
 	case record.Timestamp, record.TimestampTZ:
@@ -141,7 +141,7 @@ func (w *tableWriter) exactPieces(pieces []dialect.Piece, v verb) []dialect.Piec
 // exactRows rejects the rows with a value that the table would round, and returns the others. It does not change rows.
 func (w *tableWriter) exactRows(b *record.Batch, v verb, rows []int) []int {
 	for _, c := range w.narrow {
-		if c.allowed || v == remove && !slices.Contains(w.s.Keys, c.index) {
+		if c.allowed || (v == remove && !slices.Contains(w.s.Keys, c.index)) {
 			continue
 		}
 		column := b.Data.Column(c.index)

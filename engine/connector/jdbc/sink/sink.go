@@ -244,7 +244,7 @@ func (s *sink) path(opts *option.Values) error {
 	}
 	database := opts.String("database")
 	switch {
-	case !opts.Given("database") && (dialect.IsBridged(s.Dialect) || s.c.Target != nil && s.c.Target.Database != ""):
+	case !opts.Given("database") && (dialect.IsBridged(s.Dialect) || (s.c.Target != nil && s.c.Target.Database != "")):
 		database = "" // that of the URL
 	case strings.HasPrefix(database, "${database_name"):
 		database = s.Input.Path.Database
@@ -351,7 +351,7 @@ func splitTable(name string, input record.TablePath) (schema, table string) {
 		return schema, input.Table
 	}
 	dot := strings.IndexByte(name, '.')
-	if at := strings.LastIndex(name, input.Table); dot < 0 || at >= 0 && dot >= at && dot < at+len(input.Table) {
+	if at := strings.LastIndex(name, input.Table); dot < 0 || (at >= 0 && dot >= at && dot < at+len(input.Table)) {
 		return "", name
 	}
 	return name[:dot], name[dot+1:]

@@ -191,7 +191,7 @@ func TestBadRowsDoNotStopTheirBatch(t *testing.T) {
 			t.Errorf("row %d: %q lacks %q", row, at[row], part)
 		}
 	}
-	if raw := string((*bad)[0].Raw); len(*bad) != 4 || (*bad)[0].Table != "db.t" || (*bad)[0].Split != "s" || !strings.Contains(raw, "id = 10, v = bad") && !strings.Contains(raw, "id = ") {
+	if raw := string((*bad)[0].Raw); len(*bad) != 4 || (*bad)[0].Table != "db.t" || (*bad)[0].Split != "s" || (!strings.Contains(raw, "id = 10, v = bad") && !strings.Contains(raw, "id = ")) {
 		t.Errorf("%d dead letters, the first %q of %q", len(*bad), raw, (*bad)[0].Table)
 	}
 	// A task that allows no rejected rows fails, and the transaction is rolled back.

@@ -113,7 +113,7 @@ func (g *stager) prepared(barrier record.Barrier, last bool) (out plugin.Prepare
 		}
 		out.Commits = []plugin.State{{Version: 1, Data: data}}
 	}
-	state := stagerState{Direct: g.direct || publishes && !keeps, Kept: keeps, Done: barrier.Kind == record.CompletedPoint}
+	state := stagerState{Direct: g.direct || (publishes && !keeps), Kept: keeps, Done: barrier.Kind == record.CompletedPoint}
 	if state.Direct || state.Kept {
 		state.Target = g.table.key()
 	}

@@ -31,7 +31,7 @@ func (s *sink) rowsPerStatement(v verb) []int {
 	if s.Dialect.Traits().BatchedStatements && len(s.arguments(v)) > 0 {
 		return []int{1024, 256, 32, 4, 1}
 	}
-	multiRow := v == put || v == remove && s.deletesFirst()
+	multiRow := v == put || (v == remove && s.deletesFirst())
 	if !multiRow || s.own != nil {
 		return []int{1}
 	}

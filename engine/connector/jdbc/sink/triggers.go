@@ -116,8 +116,8 @@ func unwantedTriggers(ctx context.Context, conn *sql.Conn, tables []*sink) (func
 	return func(s *sink, name string) bool {
 		shared := slices.ContainsFunc(inSource[s.Input.Table()], func(own string) bool { return strings.EqualFold(own, name) })
 		copied := created.Has(schema.Creation{Kind: string(dialect.Trigger), Table: s.Dialect.Table(s.Path), Name: name})
-		isSuppressed := s.triggers == suppressAll || s.triggers == suppressShared && shared
-		return isSuppressed || s.constraints && copied
+		isSuppressed := s.triggers == suppressAll || (s.triggers == suppressShared && shared)
+		return isSuppressed || (s.constraints && copied)
 	}, nil
 }
 

@@ -36,7 +36,7 @@ func staysDistinct(job plugin.Job, input *record.Schema) bool {
 		}
 	}
 	mayRepeat := func(c record.Column) bool { return !distinct[c.Name] }
-	return (job.Source != nil || job.Origin != nil && job.NativeTypes) && !slices.ContainsFunc(input.Columns, mayRepeat)
+	return (job.Source != nil || (job.Origin != nil && job.NativeTypes)) && !slices.ContainsFunc(input.Columns, mayRepeat)
 }
 
 // displaces reports whether a row that was refused may replace another one.

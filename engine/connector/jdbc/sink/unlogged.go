@@ -53,9 +53,9 @@ func (j *joined) HasRules(ctx context.Context, rules []plugin.UnloggedRule) (_ [
 			return nil, err
 		}
 		createsColumn := created != nil && (info == nil || created.HasTable(s.Path))
-		has[i] = createsColumn || info != nil && slices.ContainsFunc(info.Generated, func(stored string) bool {
+		has[i] = createsColumn || (info != nil && slices.ContainsFunc(info.Generated, func(stored string) bool {
 			return s.isColumn(stored, rule.Difference.Column)
-		})
+		}))
 	}
 	return has, nil
 }

@@ -52,7 +52,7 @@ func splitStatement(query string, input *record.Schema, backslashes, numbered bo
 		switch {
 		case c == '\'' || c == '"' || c == '`':
 			escaped := numbered && c == '\'' && endsWithEscapePrefix(query[:i])
-			end := closingQuote(query[i:], escaped || backslashes && c != '`')
+			end := closingQuote(query[i:], escaped || (backslashes && c != '`'))
 			if end < 0 {
 				return nil, fmt.Errorf("the %c at character %d is never closed", c, i+1)
 			}
@@ -119,7 +119,7 @@ func endsWithEscapePrefix(text string) bool {
 
 func isWordByte(c byte) bool {
 	isDigit := c >= '0' && c <= '9'
-	isLetter := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
+	isLetter := (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
 	return c == '_' || isDigit || isLetter || c >= 0x80
 }
 

@@ -75,7 +75,7 @@ func TestConnectionCreatesNothing(t *testing.T) {
 		{"sink", "/secret/new.db", "jobs must not reach"},
 	} {
 		got, err := try(t, c.kind, fmt.Sprintf("url = %q", "jdbc:sqlite:"+dir+c.file), "", pathguard.Of(dir+"/secret"))
-		if c.want == "" && (err != nil || got.System != "SQLite (new file)") || c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)) {
+		if (c.want == "" && (err != nil || got.System != "SQLite (new file)")) || (c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want))) {
 			t.Errorf("%s of %s: %+v, %v", c.kind, c.file, got, err)
 		}
 	}

@@ -113,7 +113,7 @@ func (e *enumerator) Discover(ctx context.Context) (out plugin.Discovery, err er
 			continue
 		}
 		urgent := time.Since(began) > discoverFor || e.task.First > 0
-		if n := len(out.Splits); n >= discoverSplits || n > 0 && urgent {
+		if n := len(out.Splits); n >= discoverSplits || (n > 0 && urgent) {
 			return out, nil
 		}
 		if err := e.findSmall(ctx); err != nil {
@@ -137,7 +137,7 @@ func (e *enumerator) Discover(ctx context.Context) (out plugin.Discovery, err er
 
 // holdsSnapshot reports whether conn is the session whose transaction keeps the snapshot alive.
 func (e *enumerator) holdsSnapshot() bool {
-	return e.source.snapshot || e.snapshot != nil && e.snapshot.ID != "" && e.exporting == nil
+	return e.source.snapshot || (e.snapshot != nil && e.snapshot.ID != "" && e.exporting == nil)
 }
 
 // reconnect exchanges the connection for one that the pool has checked. The server may close it while the readers work off their splits.

@@ -135,7 +135,7 @@ func (e *enumerator) findNew(ctx context.Context, resumed bool) error {
 // overlap extends the window to rows that earlier runs have read: those within incremental_overlap and, if the target
 // overwrites rows and the column is not unique, those with the greatest value.
 func (w *window) overlap(t *table, overwrites bool) error {
-	rereads := t.overlap != 0 || overwrites && t.mayRepeat()
+	rereads := t.overlap != 0 || (overwrites && t.mayRepeat())
 	if w.low == nil || !rereads {
 		return nil
 	}

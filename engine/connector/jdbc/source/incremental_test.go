@@ -129,7 +129,7 @@ func TestIncrementalColumnsMustGrow(t *testing.T) {
 func (e *earlier) expect(t *testing.T, db, rows, warning string) {
 	t.Helper()
 	got := e.run(t, db, "table_path = t, incremental_column = v", true)
-	if log := e.log.String(); got != rows || !strings.Contains(log, warning) || warning == "" && log != "" {
+	if log := e.log.String(); got != rows || !strings.Contains(log, warning) || (warning == "" && log != "") {
 		t.Errorf("the run reads %q and warns %q, want %q and %q", got, log, rows, warning)
 	}
 	e.finish()

@@ -82,7 +82,7 @@ func TestSQLiteColumnsGetTypesThatHoldTheirValues(t *testing.T) {
 			t.Errorf("%s with %s: got %s, want %s", c.declared, c.values, got, c.typ)
 		}
 		rows, err := jdbctest.ReadAll(t, s, plugintest.Task(t, 1), jdbctest.SplitsOf(t, s)...)
-		if err != nil || len(rows) != strings.Count(c.values, "(") || c.last != "" && rows[len(rows)-1] != "+I|"+c.last {
+		if err != nil || len(rows) != strings.Count(c.values, "(") || (c.last != "" && rows[len(rows)-1] != "+I|"+c.last) {
 			t.Errorf("%s with %s: read %q, %v", c.declared, c.values, rows, err)
 		}
 	}

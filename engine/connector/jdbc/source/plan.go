@@ -85,7 +85,7 @@ func (p *planner) plan(ctx context.Context) ([]bounds, int64, error) {
 			return nil, 0, err
 		}
 	}
-	if p.table.nullable && (p.until != nil || !bounded && len(out) > 1) {
+	if p.table.nullable && (p.until != nil || (!bounded && len(out) > 1)) {
 		out = append(out, bounds{Null: true})
 	}
 	return out, rows, nil

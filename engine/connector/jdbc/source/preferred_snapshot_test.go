@@ -102,7 +102,7 @@ func (c *liveCopy) expect(table string, want int) {
 // said checks that the log has one line with a text, or that it has no warning if the text is "".
 func (c *liveCopy) said(text string) {
 	c.t.Helper()
-	if log := c.log.String(); text == "" && strings.Contains(log, "WARN") || text != "" && strings.Count(log, text) != 1 {
+	if log := c.log.String(); (text == "" && strings.Contains(log, "WARN")) || (text != "" && strings.Count(log, text) != 1) {
 		c.t.Errorf("want %q in the log:\n%s", text, log)
 	}
 }

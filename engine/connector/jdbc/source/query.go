@@ -32,7 +32,7 @@ func outlineOf(d dialect.Dialect, query string) (out outline) {
 
 // find returns the index of the first of some keywords from an index on, or the length of o.
 func (o outline) find(from int, words ...string) int {
-	for from < len(o) && (!o[from].Is(words...) || from > 0 && o[from-1].Is(".", "AS")) {
+	for from < len(o) && (!o[from].Is(words...) || (from > 0 && o[from-1].Is(".", "AS"))) {
 		from++
 	}
 	return from
@@ -51,7 +51,7 @@ func (o outline) readsOnly(table string) bool {
 	if len(rest) == 0 || !strings.EqualFold(rest[0].Name(), table) {
 		return false
 	}
-	return len(rest) <= 2 || len(rest) == 3 && rest[1].Is("AS") // at most an alias follows
+	return len(rest) <= 2 || (len(rest) == 3 && rest[1].Is("AS")) // at most an alias follows
 }
 
 // orderBy returns the tokens of the query's ORDER BY clause, or nil, and those that follow it.

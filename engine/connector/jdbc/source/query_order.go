@@ -42,7 +42,7 @@ func (t *table) keepsOrder(split plugin.Split) bool {
 	if t.sorted == "" || json.Unmarshal(split.Data, &b) != nil || b.From != nil || b.To != nil || b.Null {
 		return false
 	}
-	return len(split.At.Token) == 0 || json.Unmarshal(split.At.Token, &p) == nil && p.Last != nil
+	return len(split.At.Token) == 0 || (json.Unmarshal(split.At.Token, &p) == nil && p.Last != nil)
 }
 
 var errResultChanged = retry.Permanent(advice.Errorf("cannot resume a query with its own ORDER BY: " +

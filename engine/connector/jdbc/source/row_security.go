@@ -44,7 +44,7 @@ func (t *table) storedPath() record.TablePath {
 // a policy may be meant to select them.
 func (s *Source) reportHiddenRows(ctx context.Context, conn *sql.Conn, job plugin.Job) {
 	d := s.dialect.Abilities().RowSecurity
-	if d == nil || job.Log == nil && job.Differences == nil {
+	if d == nil || (job.Log == nil && job.Differences == nil) {
 		return
 	}
 	paths := make([]record.TablePath, len(s.tables))

@@ -62,7 +62,7 @@ func (t *table) divideByNumber() {
 
 // ordered reports whether all databases order the values of a type in the same way.
 func ordered(t record.Type) bool {
-	return t.Kind.Integer() || t.Kind == record.Decimal && t.Scale == 0 || t.Kind == record.Date
+	return t.Kind.Integer() || (t.Kind == record.Decimal && t.Scale == 0) || t.Kind == record.Date
 }
 
 // PartOf implements plugin.Selector.

@@ -47,7 +47,7 @@ func (s *splitReader) statement() (text string, args []any, skip rowSkipper, err
 		text += " WHERE " + strings.Join(conditions, " AND ")
 	}
 	previewRows := s.reader.task.First
-	sorts := previewRows == 0 || t.unique && !t.hasOwnQuery // a preview must not sort the whole result
+	sorts := previewRows == 0 || (t.unique && !t.hasOwnQuery) // a preview must not sort the whole result
 	if terms := s.orderTerms(); len(terms) > 0 && sorts {
 		text += " ORDER BY " + strings.Join(terms, ", ")
 	}

@@ -429,5 +429,5 @@ func (t *table) order() (columns []orderColumn, total bool) {
 			columns = append(columns, k)
 		}
 	}
-	return columns, len(columns) > 0 && !t.unsortable || t.checksummed
+	return columns, (len(columns) > 0 && !t.unsortable) || t.checksummed
 }

@@ -46,7 +46,7 @@ func verbatim(v dialect.ExactTyper, t *record.Schema) *record.Schema {
 // orderedByTime reports whether the bounds of ranges or positions may be dates.
 func (t *table) orderedByTime() bool {
 	temporal := func(o orderColumn) bool { return o.typ.Kind.Temporal() }
-	return t.column != nil && temporal(*t.column) || slices.ContainsFunc(t.key, temporal)
+	return (t.column != nil && temporal(*t.column)) || slices.ContainsFunc(t.key, temporal)
 }
 
 // Logical implements plugin.VerbatimSource.

@@ -71,7 +71,7 @@ func (g *guardedConn) ExecContext(ctx context.Context, query string, args []driv
 }
 
 func (g *guardedConn) authorize(action sqlite.AuthorizerActionCode, file, _, _, _ string) sqlite.AuthorizerReturnCode {
-	if action != sqlite3.SQLITE_ATTACH || file == "" && g.mayVacuum || g.mayAttach(file) {
+	if action != sqlite3.SQLITE_ATTACH || (file == "" && g.mayVacuum) || g.mayAttach(file) {
 		return sqlite.AuthorizerOK
 	}
 	return sqlite.AuthorizerDeny
@@ -88,5 +88,5 @@ func (g *guardedConn) mayAttach(name string) bool {
 		}
 		name = decoded
 	}
-	return name == ":memory:" || name != "" && g.guard.Path("open", name) == nil
+	return name == ":memory:" || (name != "" && g.guard.Path("open", name) == nil)
 }

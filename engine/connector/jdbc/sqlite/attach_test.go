@@ -25,7 +25,7 @@ func TestStatementsReachOnlyTheFilesThatTheGuardAllows(t *testing.T) {
 		"ATTACH 'file:" + strings.ReplaceAll(private, "/", "%2f") + "/e.db?mode=rwc' AS e": false,
 	} {
 		_, err := db.ExecContext(t.Context(), statement)
-		if (err == nil) != allowed || err != nil && !strings.Contains(err.Error(), "authoriz") {
+		if (err == nil) != allowed || (err != nil && !strings.Contains(err.Error(), "authoriz")) {
 			t.Errorf("%s: %v", statement, err)
 		}
 	}

@@ -49,7 +49,7 @@ func TestATableThatIsDroppedWhileItIsDescribed(t *testing.T) {
 	})
 	for range 300 {
 		info, err := files{}.Describe(ctx, conn, record.TablePath{Table: "t"})
-		if err != nil || info != nil && len(info.Schema.Columns) != 2 {
+		if err != nil || (info != nil && len(info.Schema.Columns) != 2) {
 			t.Fatalf("got %+v, %v", info, err)
 		}
 	}

@@ -39,7 +39,7 @@ func (d files) Inspector(ctx context.Context, conn *sql.Conn, s *dialect.Target,
 		}
 		key := slices.Contains(s.Keys, i)
 		t, _ := sqliteType(from.Source)
-		x.oldKeys = x.oldKeys || key && !t.Kind.Integer() && t.Kind != record.Double
+		x.oldKeys = x.oldKeys || (key && !t.Kind.Integer() && t.Kind != record.Double)
 	}
 	x.oldKeys = x.oldKeys && !replaced && len(dialect.KeysOf(s.Info.Schema)) > 0
 	if x.oldKeys {
@@ -83,12 +83,12 @@ func (d files) ChangesForm(s *dialect.Target, i int) func(arrow.Array) func(row 
 func becomes(bound, stored driver.Value, a affinity) bool {
 	switch v := bound.(type) {
 	case bool:
-		return v && stored == int64(1) || !v && stored == int64(0)
+		return (v && stored == int64(1)) || (!v && stored == int64(0))
 	case string:
 		if a.makesNumbers() && isNumber(v) && !strings.HasSuffix(v, "Inf") {
 			f, err := strconv.ParseFloat(v, 64)
 			n, whole := stored.(int64)
-			return err == nil && (stored == f || whole && float64(n) == f)
+			return err == nil && (stored == f || (whole && float64(n) == f))
 		}
 	}
 	return identical(bound, stored)

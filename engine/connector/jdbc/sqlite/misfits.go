@@ -90,7 +90,7 @@ func (d files) acceptor(t record.Type) (func(driver.Value) bool, error) {
 	add, err := d.rowReader(t, b)
 	return func(v driver.Value) bool {
 		sized, ok := b.(interface{ DataLen() int })
-		if b.Len() >= keptValues || ok && sized.DataLen() >= keptBytes {
+		if b.Len() >= keptValues || (ok && sized.DataLen() >= keptBytes) {
 			b.NewArray().Release()
 		}
 		return add(v) == nil

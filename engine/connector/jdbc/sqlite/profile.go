@@ -48,7 +48,7 @@ func (p *profile) add(v driver.Value, accepts func(driver.Value) bool) {
 	case string:
 		p.texts = true
 		hasDate := temporal && p.column.Type.Kind != record.Time
-		p.distant = p.distant || hasDate && (x < "1678" || x >= "2262")
+		p.distant = p.distant || (hasDate && (x < "1678" || x >= "2262"))
 	case []byte:
 		p.blobs = true
 	}

@@ -154,7 +154,7 @@ func (files) Open(c dialect.Endpoint) (*sql.DB, error) {
 					advice.Plain(c.Shown()), location.ExplainRelative(err)))
 			}
 			pragmas["query_only"] = "1"
-		} else if errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0 {
+		} else if errors.Is(err, os.ErrNotExist) || (err == nil && info.Size() == 0) {
 			// In a new file, use a write-ahead log, so that readers and writers do not block each other.
 			pragmas["journal_mode"] = "WAL"
 		}

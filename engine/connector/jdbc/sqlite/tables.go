@@ -28,7 +28,7 @@ func (d files) Used(ctx context.Context, conn *sql.Conn, statement string, write
 		code, _ := row[1].(string)
 		page, _ := row[3].(int64)
 		opensToRead := code == "OpenRead" || code == "ReopenIdx"
-		opens := code == "OpenWrite" || !write && opensToRead
+		opens := code == "OpenWrite" || (!write && opensToRead)
 		if path := (record.TablePath{Table: tables[page]}); path.Table != "" && !slices.Contains(out, path) && opens {
 			out = append(out, path)
 		}

@@ -58,8 +58,8 @@ func parenthesesMatter(before, open, after Token, inner int) bool {
 		return false
 	}
 	left := precedence(before)
-	isName := before.Text != "" && (before.Name() != before.Text || before.Text[0] >= 'A' && before.Text[0] != '[')
+	isName := before.Text != "" && (before.Name() != before.Text || (before.Text[0] >= 'A' && before.Text[0] != '['))
 	isCall := isName && left == 0 && before.End == open.Start && !before.Is("CHECK", "DEFAULT", "AS", "WHERE")
-	leftBindsFirst := left > inner || left == inner && inner > strongestLogical
+	leftBindsFirst := left > inner || (left == inner && inner > strongestLogical)
 	return isCall || leftBindsFirst || precedence(after) > inner
 }

@@ -32,7 +32,7 @@ func Mentioned(ts Tokens) (m Mentions) {
 	}
 	for i, t := range ts {
 		before, after := ts.At(i-1), ts.At(i+1)
-		isName := word.MatchString(t.Text) || len(t.Text) > 1 && strings.Contains("`\"[", t.Text[:1])
+		isName := word.MatchString(t.Text) || (len(t.Text) > 1 && strings.Contains("`\"[", t.Text[:1]))
 		switch {
 		case !isName || before.Is(".", "@"):
 		case after.Is("."):

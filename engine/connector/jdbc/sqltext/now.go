@@ -107,7 +107,7 @@ func parseSQLiteClock(ts Tokens) (clock, bool) {
 	if strings.Contains(c.format, "%f") {
 		c.digits = 3
 	}
-	return c, c.format != "" && (isCall || len(ts) == 1 && strings.HasPrefix(name, "current_"))
+	return c, c.format != "" && (isCall || (len(ts) == 1 && strings.HasPrefix(name, "current_")))
 }
 
 // as returns the expression that stores the time in a column of a kind and a type, or false if there is none.

@@ -31,7 +31,7 @@ func TestTranslate(t *testing.T) {
 		{SQLite, MySQL, `a(b)`, ""},
 		{MySQL, SQLite, "`unknown` > 0", ""},
 	} {
-		if got, ok := Translate(c.condition, c.from, c.to, column); ok != (c.want != "") || ok && got != c.want {
+		if got, ok := Translate(c.condition, c.from, c.to, column); ok != (c.want != "") || (ok && got != c.want) {
 			t.Errorf("%s: got %s, %v; want %s", c.condition, got, ok, c.want)
 		}
 	}
@@ -82,7 +82,7 @@ func TestTranslateDefault(t *testing.T) {
 		{SQLite, PostgreSQL, record.Int, "INTEGER", `(1 + 2)`, "-"},
 		{SQLite, PostgreSQL, record.String, "TEXT", `('a' || 'b')`, "-"},
 	} {
-		if got, ok := TranslateDefault(c.text, c.from, c.to, c.kind, c.typ); ok != (c.want != "-") || ok && got != c.want {
+		if got, ok := TranslateDefault(c.text, c.from, c.to, c.kind, c.typ); ok != (c.want != "-") || (ok && got != c.want) {
 			t.Errorf("%s: got %s, %v; want %s", c.text, got, ok, c.want)
 		}
 	}

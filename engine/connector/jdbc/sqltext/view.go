@@ -81,7 +81,7 @@ func (q *query) require(condition bool) { q.failed = q.failed || !condition }
 
 // same reports whether two names are those of the same column or relation. PostgreSQL prints names as they are stored.
 func (q *query) same(a, b string) bool {
-	return a == b || q.From != PostgreSQL && strings.EqualFold(a, b)
+	return a == b || (q.From != PostgreSQL && strings.EqualFold(a, b))
 }
 
 // cutClause returns the tokens before and after the keywords of a clause. Those after it are nil if there is none.
@@ -134,7 +134,7 @@ func (q *query) statement(ts Tokens) (string, []Field) {
 		tail += " ORDER BY " + q.order(order)
 	}
 	for _, column := range q.bare { // of another column, each database picks its own row
-		q.require(slices.Contains(keys, column) || keys == nil && !q.aggregate)
+		q.require(slices.Contains(keys, column) || (keys == nil && !q.aggregate))
 	}
 	return head + items + tail, fields
 }
@@ -144,7 +144,7 @@ func (q *query) from(ts Tokens) string {
 	r := &reader{query: q, ts: ts}
 	text := r.joinOperand()
 	for !q.failed && !r.done() {
-		if r.take(",") || r.take("CROSS") && r.expect("JOIN") {
+		if r.take(",") || (r.take("CROSS") && r.expect("JOIN")) {
 			text += " CROSS JOIN " + r.joinOperand()
 			continue
 		}
@@ -184,7 +184,7 @@ func (r *reader) joinOperand() string {
 	name := r.qualifiedName()
 	relation, known := r.Relation(name)
 	s := source{Relation: relation, alias: name[len(name)-1]}
-	if r.take("AS") || r.isName(r.peek()) && !r.peek().Is(afterTable...) {
+	if r.take("AS") || (r.isName(r.peek()) && !r.peek().Is(afterTable...)) {
 		s.alias = r.name()
 	}
 	repeated := slices.ContainsFunc(r.sources, func(other source) bool { return strings.EqualFold(other.alias, s.alias) })
@@ -265,7 +265,7 @@ func (q *query) column(name []string) (e expression) {
 	last, found := name[len(name)-1], 0
 	for _, s := range q.sources {
 		for _, f := range s.Columns {
-			if q.same(f.Name, last) && (len(name) == 1 || len(name) == 2 && q.same(s.alias, name[0])) {
+			if q.same(f.Name, last) && (len(name) == 1 || (len(name) == 2 && q.same(s.alias, name[0]))) {
 				e = q.field(s, f)
 				found++
 			}

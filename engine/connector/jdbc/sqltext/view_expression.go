@@ -75,7 +75,7 @@ var (
 // isName reports whether a token is a word or a quoted name.
 func (q *query) isName(t Token) bool {
 	quotes := [...]string{PostgreSQL: `"`, MySQL: "`", SQLite: "\"`["}[q.From]
-	return word.MatchString(t.Text) || len(t.Text) > 1 && strings.Contains(quotes, t.Text[:1])
+	return word.MatchString(t.Text) || (len(t.Text) > 1 && strings.Contains(quotes, t.Text[:1]))
 }
 
 func (r *reader) name() string {
@@ -204,9 +204,9 @@ func (q *query) in(left expression, list Tokens, negated bool) expression {
 
 func (q *query) compare(a expression, operator string, b expression) expression {
 	a, b = coerce(a, b.class), coerce(b, a.class)
-	alike := a.class == b.class || a.class.numeric() && b.class.numeric()
+	alike := a.class == b.class || (a.class.numeric() && b.class.numeric())
 	equality := operator == "=" || operator == "<>" || operator == "!="
-	q.require(alike && (a.class.ordered() || equality && a.class.equatable()))
+	q.require(alike && (a.class.ordered() || (equality && a.class.equatable())))
 	// Without a column, MySQL compares by the session's collation.
 	withoutMySQL := q.From != MySQL && q.To != MySQL
 	q.require(a.class != ExactText || withoutMySQL || a.column || b.column)
@@ -285,7 +285,7 @@ func (r *reader) cast() expression {
 			if e.literal != "" {
 				e = r.number(e.literal)
 			}
-			r.require(e.class == Integer || e.class == null || e.class == Decimal && typ == "numeric")
+			r.require(e.class == Integer || e.class == null || (e.class == Decimal && typ == "numeric"))
 		case "date", "timestamp without time zone":
 			class := map[bool]Class{true: Date, false: LocalTime}[typ == "date"]
 			r.require(e.literal != "" && coerce(e, class).class == class)
@@ -386,7 +386,7 @@ func (q *query) call(name Token, arguments Tokens) expression {
 		text := "CASE WHEN " + q.condition(values[0]) + " THEN " + values[1].sql + " ELSE " + values[2].sql + " END"
 		return expression{sql: text, class: q.common(values[1:])}
 	}
-	q.require(len(values) > 1 && (name.Is("COALESCE") || name.Is("IFNULL") && q.From != PostgreSQL))
+	q.require(len(values) > 1 && (name.Is("COALESCE") || (name.Is("IFNULL") && q.From != PostgreSQL)))
 	texts := make([]string, len(values))
 	for i, e := range values {
 		texts[i] = e.sql

@@ -38,7 +38,7 @@ func TestDeclaredColumnsTakeOnlyEqualValues(t *testing.T) {
 	} {
 		typ, _ := record.ParseType(c[0])
 		b, err := decoded([]record.Column{{Name: "v", Type: typ}}, parsed(t, `{"v":`+c[1]+"}"))
-		if got := textvalue.AppendJSON(nil, typ, b.Data.Column(0), 0); (err != nil) != (c[2] == "") || err == nil && string(got) != c[2] {
+		if got := textvalue.AppendJSON(nil, typ, b.Data.Column(0), 0); (err != nil) != (c[2] == "") || (err == nil && string(got) != c[2]) {
 			t.Errorf("%s as %s: got %s, %v", c[1], c[0], got, err)
 		}
 	}
@@ -63,7 +63,7 @@ func TestEveryValueSurvivesTheColumnsOfEveryOther(t *testing.T) {
 				back, failed := Encoder(b, nil, Encoding{})(nil, 0)
 				got, _ := toJSON(back, false)
 				want, _ := toJSON(doc, false)
-				if missingIsNull := value == "{}" && string(got) == `{"v":{"a":null}}`; err != nil || failed != nil || string(got) != string(want) && !missingIsNull {
+				if missingIsNull := value == "{}" && string(got) == `{"v":{"a":null}}`; err != nil || failed != nil || (string(got) != string(want) && !missingIsNull) {
 					t.Errorf("%s after %s: got %s, %v, %v", want, seen, got, err, failed)
 				}
 			}
@@ -84,7 +84,7 @@ func TestTextsOfOtherSystems(t *testing.T) {
 		column := record.Column{Name: "v", Type: record.Of(record.String), Meaning: record.Meaning{Numeral: c.numeral}}
 		b, _ := decoded([]record.Column{column}, parsed(t, fmt.Sprintf(`{"v":%q}`, c.text)))
 		doc, err := Encoder(b, nil, Encoding{})(nil, 0)
-		if got, _ := toJSON(doc, false); (err != nil) != (c.want == "") || err == nil && string(got) != `{"v":`+c.want+"}" {
+		if got, _ := toJSON(doc, false); (err != nil) != (c.want == "") || (err == nil && string(got) != `{"v":`+c.want+"}") {
 			t.Errorf("%s: got %s, %v", c.text, got, err)
 		}
 		if err == nil && c.numeral != nil {

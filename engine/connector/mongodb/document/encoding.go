@@ -118,7 +118,7 @@ func isUndecided(table *record.Schema, c record.Column) bool {
 		return false
 	}
 	source := sourceOf(table, c)
-	return source == "" || source == fromString && table.Catalog != Catalog
+	return source == "" || (source == fromString && table.Catalog != Catalog)
 }
 
 // innermost returns a column with the type of the values in its arrays.
@@ -141,7 +141,7 @@ func Varies(table *record.Schema) bool {
 // contains reports whether a type or one of its parts has one of some kinds.
 func contains(t record.Type, kinds ...record.Kind) bool {
 	inField := func(f record.Field) bool { return contains(f.Type, kinds...) }
-	return slices.Contains(kinds, t.Kind) || t.Elem != nil && contains(*t.Elem, kinds...) || slices.ContainsFunc(t.Fields, inField)
+	return slices.Contains(kinds, t.Kind) || (t.Elem != nil && contains(*t.Elem, kinds...)) || slices.ContainsFunc(t.Fields, inField)
 }
 
 // textType returns the name in Types of the type that the texts of an undecided column get.

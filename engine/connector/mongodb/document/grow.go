@@ -66,7 +66,7 @@ func (g *Growth) Add(doc []byte) error {
 }
 
 func (g *Growth) addColumn(name string, v bsoncore.Value) {
-	if !g.names.accepts(name) || !isPortable(name) || g.Allows != nil && !g.Allows(name) {
+	if !g.names.accepts(name) || !isPortable(name) || (g.Allows != nil && !g.Allows(name)) {
 		return
 	}
 	var values shape
@@ -148,7 +148,7 @@ func WhyNoColumn(table *record.Schema, field string) string {
 	switch {
 	case len(names.names) >= maxFields:
 		return fmt.Sprintf("the table has reached the limit of %d columns", maxFields)
-	case field == "" || names.accepts(field) && isPortable(field):
+	case field == "" || (names.accepts(field) && isPortable(field)):
 		return ""
 	}
 	return fmt.Sprintf("the name has more than %d bytes, differs from another only in case, or is not valid in all targets", maxName)

@@ -73,7 +73,7 @@ func (s *Sample) Columns(nested, keyed bool) (columns []record.Column) {
 func (s *shape) column(name string, nested bool) record.Column {
 	t, ok := s.columnType()
 	switch {
-	case !ok || !nested && s.source == fromNested:
+	case !ok || (!nested && s.source == fromNested):
 		c := jsonColumn(name)
 		c.Objects = slices.Equal(s.types, []bsoncore.Type{bsoncore.TypeEmbeddedDocument})
 		return c

@@ -69,7 +69,7 @@ func validText(doc []byte) bool {
 		if v.Type == 0 || !utf8.Valid(name) {
 			return false
 		}
-		if v.Type == bsoncore.TypeString && !utf8.Valid(stringOf(v)) || isNested(v) && !validText(v.Data) {
+		if (v.Type == bsoncore.TypeString && !utf8.Valid(stringOf(v))) || (isNested(v) && !validText(v.Data)) {
 			return false
 		}
 	}

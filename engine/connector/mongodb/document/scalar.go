@@ -233,7 +233,7 @@ func asText(scratch []byte, v bsoncore.Value, source string) ([]byte, bool) {
 
 // asKey is asText for ID. It wraps the values of other types, so that no two have the same text.
 func asKey(scratch []byte, v bsoncore.Value, source string) ([]byte, bool) {
-	if text, ok := asText(scratch, v, source); ok && !isWrapped(text) || source == fromUUID {
+	if text, ok := asText(scratch, v, source); (ok && !isWrapped(text)) || source == fromUUID {
 		return text, ok
 	}
 	text, err := toJSON(single(wrapper, Canonical(v)), false)
@@ -255,7 +255,7 @@ func wrapsValue(text string) bool {
 	if !found || value == "" {
 		return false
 	}
-	return strings.ContainsAny(value[:1], "[tf") || value[0] == '{' && strings.HasPrefix(strings.TrimSpace(value[1:]), `"$`)
+	return strings.ContainsAny(value[:1], "[tf") || (value[0] == '{' && strings.HasPrefix(strings.TrimSpace(value[1:]), `"$`))
 }
 
 func isWrapped(text []byte) bool { return bytes.HasPrefix(text, []byte(`{"`+wrapper+`"`)) }

@@ -216,7 +216,7 @@ func (b *Book) globals() error {
 	}
 	for {
 		err := r.next()
-		if err == io.EOF || err == nil && r.kind == typeEOF {
+		if err == io.EOF || (err == nil && r.kind == typeEOF) {
 			break
 		}
 		if err == nil {

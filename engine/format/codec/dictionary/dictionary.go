@@ -60,7 +60,9 @@ func (d *Ints) known(out []uint32, values []int64) (n int, free uint64) {
 }
 
 // crowded reports whether a hash table should grow. Small ones stay sparse, because each collision costs a mispredicted branch.
-func crowded(entries, slots int) bool { return entries*2 > slots || entries*8 > slots && slots < 1<<14 }
+func crowded(entries, slots int) bool {
+	return entries*2 > slots || (entries*8 > slots && slots < 1<<14)
+}
 
 func (d *Ints) insert(v int64, slot uint64) {
 	d.values = append(d.values, v)

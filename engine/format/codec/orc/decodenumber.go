@@ -192,7 +192,7 @@ func rescale(v decimal128.Num, from int64, to int) (decimal128.Num, error) {
 		return v, fmt.Errorf("a decimal has a scale of %d", from)
 	}
 	if up := to - int(from); up >= 0 {
-		if up > 37 && v != (decimal128.Num{}) || up <= 37 && !v.FitsInPrecision(int32(38-up)) {
+		if (up > 37 && v != (decimal128.Num{})) || (up <= 37 && !v.FitsInPrecision(int32(38-up))) {
 			return v, fmt.Errorf("a decimal of scale %d has too many digits for scale %d", from, to)
 		}
 		return v.Mul(decimal128.GetScaleMultiplier(up)), nil
@@ -214,7 +214,7 @@ func (d *decimals) number() (decimal128.Num, error) {
 		}
 		v := uint64(b & 0x7f)
 		switch {
-		case shift > 126 || shift == 126 && v > 3:
+		case shift > 126 || (shift == 126 && v > 3):
 			return decimal128.Num{}, errors.New("a decimal has more than 128 bits")
 		case shift < 64:
 			lo |= v << shift

@@ -151,7 +151,7 @@ func (c *column) write(arr arrow.Array, at []int32) error {
 
 // encode encodes the values at the given indexes. None of them is null.
 func (c *column) encode(arr arrow.Array, at []int32) error {
-	if dt := arr.DataType(); c.arrow == nil && !arrow.IsNested(dt.ID()) || c.arrow != nil && !arrow.TypeEqual(dt, c.arrow) {
+	if dt := arr.DataType(); (c.arrow == nil && !arrow.IsNested(dt.ID())) || (c.arrow != nil && !arrow.TypeEqual(dt, c.arrow)) {
 		return errMismatch
 	}
 	switch a := arr.(type) {

@@ -85,7 +85,7 @@ func (w *byteWriter) write(b byte) {
 		w.pending = append(w.pending[:0], b, b)
 	}
 	w.pending = append(w.pending, b)
-	if w.run >= 3 && w.run == 130 || w.run < 3 && len(w.pending) == 128 {
+	if (w.run >= 3 && w.run == 130) || (w.run < 3 && len(w.pending) == 128) {
 		w.flush()
 	}
 }
@@ -155,7 +155,7 @@ func (w *intWriter) flush() {
 	v := w.run
 	for len(v) > 0 {
 		n := equal(v)
-		if n >= worthRun || n >= 3 && n == len(v) {
+		if n >= worthRun || (n >= 3 && n == len(v)) {
 			w.repeat(v[0], n)
 			v = v[n:]
 			continue

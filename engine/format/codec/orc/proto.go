@@ -116,7 +116,7 @@ const (
 
 // julian reports whether early dates are in the Julian calendar. This is the default of Java's writers.
 func (f footer) julian() bool {
-	return f.calendar == calendarJulian || f.calendar == calendarUnknown && f.writer == 0
+	return f.calendar == calendarJulian || (f.calendar == calendarUnknown && f.writer == 0)
 }
 
 func parseFooter(msg []byte) (footer, error) {

@@ -36,7 +36,7 @@ func (s *statistics) integer(v int64) {
 
 func (s *statistics) add(v int64) {
 	sum, _ := bits.Add64(uint64(s.sum), uint64(v), 0)
-	if v > 0 && int64(sum) < s.sum || v < 0 && int64(sum) > s.sum {
+	if (v > 0 && int64(sum) < s.sum) || (v < 0 && int64(sum) > s.sum) {
 		s.overflow = true
 	}
 	s.sum = int64(sum)

@@ -77,7 +77,7 @@ type chunk struct {
 // raw reports whether values are handled as byte strings instead of int64.
 func (n *node) raw() bool {
 	exceedsInt64 := n.precision > 18 || n.precision == 0
-	return n.physical == byteArray || n.physical == int96s || n.physical == fixed && exceedsInt64
+	return n.physical == byteArray || n.physical == int96s || (n.physical == fixed && exceedsInt64)
 }
 
 // begin starts a chunk.

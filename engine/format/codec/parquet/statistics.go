@@ -41,7 +41,7 @@ func (b *bounds) floats(values []int64, width int) {
 	lo, hi := floatOf(b.min, width), floatOf(b.max, width)
 	for _, v := range values {
 		f := floatOf(v, width)
-		if b.known && f >= lo && f <= hi || f != f {
+		if (b.known && f >= lo && f <= hi) || f != f {
 			continue
 		}
 		if !b.known || f < lo {

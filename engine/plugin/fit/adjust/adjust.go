@@ -75,7 +75,7 @@ func New(p Policy, input *record.Schema, to Target) (*Table, error) {
 			c.limits = to.Limits[i]
 		}
 		c.notNull = in.NotNull || c.limits.NotNull
-		c.inKey = slices.Contains(to.Key, in.Name) || input.PrimaryKey != nil && slices.Contains(input.PrimaryKey.Columns, in.Name)
+		c.inKey = slices.Contains(to.Key, in.Name) || (input.PrimaryKey != nil && slices.Contains(input.PrimaryKey.Columns, in.Name))
 		c.dispensable = len(to.Key) > 0 && !c.inKey
 		c.prepare(in)
 		if c.scan != nil {

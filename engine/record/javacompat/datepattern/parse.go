@@ -104,7 +104,7 @@ func (it *item) number(s string, at int, f *fields) (int, error) {
 	start, sign := at, byte(0)
 	year := it.max == 19 && (it.letter == 'u' || it.letter == 'y' || it.letter == 'Y')
 	mayHaveSign := year && at < len(s)
-	if mayHaveSign && (s[at] == '-' || s[at] == '+' && it.count >= 4) {
+	if mayHaveSign && (s[at] == '-' || (s[at] == '+' && it.count >= 4)) {
 		sign = s[at]
 		at++
 	}
@@ -254,12 +254,12 @@ func (it *item) word(s string, at int, f *fields) (int, error) {
 func (it *item) offset(s string, at int, f *fields) (int, error) {
 	start := at
 	f.set |= hasOffset
-	if it.letter == 'O' || it.letter == 'Z' && it.count == 4 {
+	if it.letter == 'O' || (it.letter == 'Z' && it.count == 4) {
 		if !strings.HasPrefix(s[at:], "GMT") {
 			return at, fmt.Errorf("expected GMT at position %d", at+1)
 		}
 		at += 3
-		if at == len(s) || s[at] != '+' && s[at] != '-' {
+		if at == len(s) || (s[at] != '+' && s[at] != '-') {
 			f.offset = 0
 			return at, nil
 		}

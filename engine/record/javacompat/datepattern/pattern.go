@@ -106,7 +106,7 @@ func (c *compiler) items(depth int) ([]item, error) {
 				return nil, fmt.Errorf("the ] at position %d closes nothing", c.at+1)
 			}
 			return reserve(out), nil
-		case b >= 'a' && b <= 'z' || b >= 'A' && b <= 'Z':
+		case (b >= 'a' && b <= 'z') || (b >= 'A' && b <= 'Z'):
 			it, err := c.letter(b)
 			if err != nil {
 				return nil, err

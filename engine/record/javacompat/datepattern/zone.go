@@ -8,7 +8,7 @@ import (
 
 // scanOffset parses ±H, ±HH, ±HHmm or ±HH:mm. n is the number of bytes it used, or 0 if there is no offset.
 func scanOffset(s string) (seconds, n int) {
-	if len(s) < 2 || s[0] != '+' && s[0] != '-' {
+	if len(s) < 2 || (s[0] != '+' && s[0] != '-') {
 		return 0, 0
 	}
 	digits := func(at int) int {
@@ -56,7 +56,7 @@ func Zone(name string) (*time.Location, error) {
 			break
 		}
 	}
-	if rest == "" && name != "" || name == "Z" {
+	if (rest == "" && name != "") || name == "Z" {
 		return time.UTC, nil
 	}
 	if seconds, n := scanOffset(rest); n > 0 && n == len(rest) {

@@ -213,7 +213,7 @@ func (p *pathParser) names() (step, error) {
 	var s step
 	for {
 		p.blanks()
-		if p.at == len(p.text) || p.text[p.at] != '\'' && p.text[p.at] != '"' {
+		if p.at == len(p.text) || (p.text[p.at] != '\'' && p.text[p.at] != '"') {
 			return s, p.fail("a name in quotes")
 		}
 		quote := p.text[p.at]

@@ -227,7 +227,7 @@ func (t *translator) codePoint(start, base, digits int) (set, rune, error) {
 		end++
 	}
 	n, err := strconv.ParseUint(t.src[t.at:end], base, 32)
-	if err != nil || base == 16 && end-t.at < digits {
+	if err != nil || (base == 16 && end-t.at < digits) {
 		return nil, 0, t.fail(start, "illegal escape sequence")
 	}
 	t.at = end

@@ -104,7 +104,7 @@ func (r *Regexp) fastFor(s string) bool {
 	case r.fast == nil:
 		return false
 	case ascii(s):
-		return !r.lines || strings.IndexByte(s, '\n') < 0 && strings.IndexByte(s, '\r') < 0
+		return !r.lines || (strings.IndexByte(s, '\n') < 0 && strings.IndexByte(s, '\r') < 0)
 	case r.words || !utf8.ValidString(s):
 		return false
 	}

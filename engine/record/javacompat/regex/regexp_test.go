@@ -206,7 +206,7 @@ func FuzzRegexp(f *testing.F) {
 			return
 		}
 		loc := re.fast.FindStringIndex(text)
-		if (m == nil) != (loc == nil) || m != nil && m.String() != text[loc[0]:loc[1]] {
+		if (m == nil) != (loc == nil) || (m != nil && m.String() != text[loc[0]:loc[1]]) {
 			t.Fatalf("%q on %q: %v and %v", pattern, text, loc, m)
 		}
 	})

@@ -102,7 +102,7 @@ func (t *translator) alternatives() error {
 
 func (t *translator) skipComment() bool {
 	switch c := t.src[t.at]; {
-	case c == ' ' || c >= '\t' && c <= '\r':
+	case c == ' ' || (c >= '\t' && c <= '\r'):
 		t.at++
 	case c == '#':
 		for t.at < len(t.src) && t.src[t.at] != '\n' {
@@ -174,7 +174,7 @@ func (t *translator) quantifier(exact int, repeatable bool) error {
 	case '*', '+', '?':
 		t.at++
 	case '{':
-		for t.at++; t.at < len(t.src) && (t.src[t.at] >= '0' && t.src[t.at] <= '9' || t.src[t.at] == ','); t.at++ {
+		for t.at++; t.at < len(t.src) && ((t.src[t.at] >= '0' && t.src[t.at] <= '9') || t.src[t.at] == ','); t.at++ {
 		}
 		if !t.take("}") || t.src[start+1] == ',' || t.src[start+1] == '}' {
 			return t.fail(start, "illegal repetition")

@@ -133,7 +133,7 @@ func (l *lexer) next() (token, error) {
 			err = ErrorAt(l.text, start, "a quoted name is empty")
 		}
 		return token{kind: kind, text: text, quote: c, at: start}, err
-	case digit(c) || c == '.' && start+1 < len(l.text) && digit(l.text[start+1]):
+	case digit(c) || (c == '.' && start+1 < len(l.text) && digit(l.text[start+1])):
 		return l.number()
 	case wordStart(r):
 		for l.at < len(l.text) {

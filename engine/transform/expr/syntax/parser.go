@@ -104,7 +104,7 @@ func (p *parser) isSymbol(s string) bool {
 }
 
 func (p *parser) expect(s, why string) error {
-	if t := p.peek(); t.kind == tokenWord && p.word(s) || t.kind == tokenSymbol && p.symbol(s) {
+	if t := p.peek(); (t.kind == tokenWord && p.word(s)) || (t.kind == tokenSymbol && p.symbol(s)) {
 		return nil
 	}
 	return p.fail(p.peek(), "expected %s %s, found %s", s, why, describe(p.peek()))

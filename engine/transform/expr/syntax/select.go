@@ -175,7 +175,7 @@ func (p *parser) view() (v View, err error) {
 	if err := p.expect(")", "after the array"); err != nil {
 		return v, err
 	}
-	if t := p.peek(); t.kind == tokenQuoted || t.kind == tokenWord && !isReserved(t.upper) {
+	if t := p.peek(); t.kind == tokenQuoted || (t.kind == tokenWord && !isReserved(t.upper)) {
 		p.next() // Hive's name for the view, which a column does not need
 	}
 	if err := p.expect("AS", "and a column name after EXPLODE(…)"); err != nil {
@@ -204,7 +204,7 @@ func (p *parser) clauses(s *Select) error {
 			}
 		}
 	}
-	if t.kind == tokenQuoted || t.kind == tokenWord && (t.upper == "AS" || !isReserved(t.upper)) {
+	if t.kind == tokenQuoted || (t.kind == tokenWord && (t.upper == "AS" || !isReserved(t.upper))) {
 		return p.refuse(t, "a table alias is not supported")
 	}
 	if p.isSymbol(",") {

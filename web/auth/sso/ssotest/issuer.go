@@ -150,7 +150,7 @@ func (i *Issuer) serve(w http.ResponseWriter, r *http.Request) {
 }
 
 func (i *Issuer) answer(r *http.Request) (status int, body any) {
-	if i.behavior.Down || i.behavior.KeysDown && r.URL.Path == "/keys" {
+	if i.behavior.Down || (i.behavior.KeysDown && r.URL.Path == "/keys") {
 		_, secret, _ := r.BasicAuth()
 		return http.StatusServiceUnavailable, Claims{"request": secret + r.FormValue("refresh_token")}
 	}
@@ -179,7 +179,7 @@ func (i *Issuer) token(r *http.Request) (status int, body any) {
 	secret := r.FormValue("code") + r.FormValue("refresh_token")
 	g := i.grants[secret]
 	delete(i.grants, secret)
-	if i.users[g.subject] == nil || !refreshing && g.challenge != oauth2.S256ChallengeFromVerifier(r.FormValue("code_verifier")) {
+	if i.users[g.subject] == nil || (!refreshing && g.challenge != oauth2.S256ChallengeFromVerifier(r.FormValue("code_verifier"))) {
 		return http.StatusBadRequest, Claims{"error": "invalid_grant"}
 	}
 	response := Claims{"token_type": "Bearer", "access_token": i.issue(grant{subject: g.subject})}

@@ -31,7 +31,7 @@ func Policies(t *testing.T, exec func(statements ...string), start func(options 
 			r = start("schema-changes.policy = evolve", saved)
 		}
 		if strings.HasSuffix(options, "freeze") {
-			if err := r.Err(); err == nil || !strings.Contains(err.Error(), want) && !strings.Contains(err.Error(), "ALTER TABLE changing ADD b int DEFAULT 5") {
+			if err := r.Err(); err == nil || (!strings.Contains(err.Error(), want) && !strings.Contains(err.Error(), "ALTER TABLE changing ADD b int DEFAULT 5")) {
 				t.Errorf("%s: %v", options, err)
 			}
 		} else if got := r.Rows(1); !slices.Equal(got, []string{want}) || (len(r.Changes) > 0) != strings.HasSuffix(want, "5") {

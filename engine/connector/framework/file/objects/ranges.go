@@ -147,7 +147,7 @@ func (r *ranges) find(off int64) (*line, int) {
 	for n, l := range slices.Backward(r.lines) {
 		last := l.last()
 		isOutside := off < l.parts[0].from || off > last.to
-		if isOutside || off == last.to && (last.short() || off == l.announced.To) {
+		if isOutside || (off == last.to && (last.short() || off == l.announced.To)) {
 			continue
 		}
 		r.lines = append(slices.Delete(r.lines, n, n+1), l)

@@ -80,7 +80,7 @@ func TestLittleIsReadForNothing(t *testing.T) {
 		for at := c.from; at < c.to; at += int64(c.step) {
 			for place := range int64(c.places) {
 				off := at + place*(2<<20)
-				if n, err := f.ReadAt(p, off); n < c.step && err != io.EOF || n > 0 && p[0] != byte(off>>20) {
+				if n, err := f.ReadAt(p, off); (n < c.step && err != io.EOF) || (n > 0 && p[0] != byte(off>>20)) {
 					t.Fatalf("%s, %d: %d, %v", c.name, off, n, err)
 				}
 			}

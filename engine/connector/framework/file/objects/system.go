@@ -65,7 +65,7 @@ func (s *System) Stat(ctx context.Context, p string) (file.Info, error) {
 	if name != "" && !strings.HasSuffix(p, "/") {
 		i, err := s.bucket.Stat(ctx, name)
 		if err == nil && i.Size == 0 { // some programs mark a folder without the slash
-			if found, err := s.hasFolder(ctx, name); found || err != nil && !errors.Is(err, fs.ErrPermission) {
+			if found, err := s.hasFolder(ctx, name); found || (err != nil && !errors.Is(err, fs.ErrPermission)) {
 				return file.Info{Path: p, Dir: true}, err
 			}
 		}
@@ -115,7 +115,7 @@ func (s *System) ReadDir(ctx context.Context, dir string) ([]file.Info, error) {
 				i := info(base+below, e.Info)
 				i.Dir = e.Folder
 				out = append(out, i)
-			} else if e.Folder && e.Name != prefix || e.Size > 0 {
+			} else if (e.Folder && e.Name != prefix) || e.Size > 0 {
 				return false, invalidKey(e.Name)
 			}
 		}

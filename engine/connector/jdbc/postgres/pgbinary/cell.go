@@ -115,7 +115,7 @@ func (c *cell) add(row int, v []byte) error {
 			break
 		}
 		n := int32(binary.BigEndian.Uint32(v))
-		if n != math.MaxInt32 && n != math.MinInt32 || c.verbatim {
+		if (n != math.MaxInt32 && n != math.MinInt32) || c.verbatim {
 			c.ints = append(c.ints, n+epochDays)
 			return nil
 		}

@@ -37,7 +37,7 @@ type Column struct {
 // binary reports whether the column is read in binary format.
 func (c Column) binary() bool {
 	t, known := TypeOf(c.OID, -1)
-	return known && (!c.Verbatim || t.Kind == c.Type.Kind && c.OID != charOID)
+	return known && (!c.Verbatim || (t.Kind == c.Type.Kind && c.OID != charOID))
 }
 
 // Text reports whether the server sends a value as its text, in the format that Formats asks for.

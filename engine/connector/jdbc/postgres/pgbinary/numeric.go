@@ -104,7 +104,7 @@ func parseShort(v []byte, scale int) (n uint64, minus, ok bool) {
 	digits := int(head >> 48)
 	exponent := (int(int16(head>>32))-digits+1)*4 + scale
 	minus = uint16(head>>16) == negative
-	if !minus && uint16(head>>16) != 0 || len(v) != numericHeader+2*digits || exponent < -3 {
+	if (!minus && uint16(head>>16) != 0) || len(v) != numericHeader+2*digits || exponent < -3 {
 		return 0, false, false
 	}
 	if digits == 0 {
@@ -226,7 +226,7 @@ func appendNumeric(dst []byte, n decimal128.Num, scale int) []byte {
 		} else {
 			v, chunk = v.by(1e16)
 		}
-		for i := 0; chunk > 0 || v != (uint128{}) && i < 4; i++ {
+		for i := 0; chunk > 0 || (v != (uint128{}) && i < 4); i++ {
 			digits[count] = uint16(chunk % 10000)
 			chunk /= 10000
 			count++

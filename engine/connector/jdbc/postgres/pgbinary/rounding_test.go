@@ -43,7 +43,7 @@ func TestNumericsAreRoundedIfThatIsAllowed(t *testing.T) {
 		err = d.Row([][]byte{v})
 		columns, _ := d.Build()
 		got := columns[0].ValueStr(0)
-		if got != c.want && (err == nil || !strings.Contains(err.Error(), c.want)) || reports != c.reports {
+		if (got != c.want && (err == nil || !strings.Contains(err.Error(), c.want))) || reports != c.reports {
 			t.Errorf("%s: %s, %v and %d reports, want %s", c.hex, got, err, reports, c.want)
 		}
 	}
