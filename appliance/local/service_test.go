@@ -49,12 +49,13 @@ func TestADraftIsPlannedAsItsRunIs(t *testing.T) {
 	_, _, _, err = l.Submit(t.Context(), submit.Request{Path: "/jobs/job.conf"}, file)
 	run := observed(err)
 	var differing []string
-	for i := range run.NumField() {
-		if run.Field(i).IsZero() != draft.Field(i).IsZero() {
-			differing = append(differing, run.Type().Field(i).Name)
+	for _, field := range reflect.VisibleFields(run.Type()) {
+		if !field.Anonymous && run.FieldByIndex(field.Index).IsZero() != draft.FieldByIndex(field.Index).IsZero() {
+			differing = append(differing, field.Name)
 		}
 	}
-	if onlyOfRuns := []string{"ID", "Saved", "Identity", "Connections"}; !slices.Equal(differing, onlyOfRuns) {
+	slices.Sort(differing)
+	if onlyOfRuns := []string{"Connections", "ID", "Identity", "Saved"}; !slices.Equal(differing, onlyOfRuns) {
 		t.Errorf("a draft and its run differ in %v, not in %v", differing, onlyOfRuns)
 	}
 }
