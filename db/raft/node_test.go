@@ -166,9 +166,8 @@ func three(t testing.TB) []*testNode {
 	nodes := []*testNode{single(t)}
 	for range 2 {
 		n := mustOpen(t, t.TempDir(), "127.0.0.1:0")
-		if err := n.Join(soon(t), []string{nodes[0].Addr()}, true); err != nil {
-			t.Fatal(err)
-		}
+		// A stalled machine costs the leader of two voters its lease. A real node also asks again.
+		wait.NoError(t, "the node joins", func() error { return n.Join(soon(t), []string{nodes[0].Addr()}, true) })
 		nodes = append(nodes, n.ready(t))
 	}
 	return nodes
