@@ -169,7 +169,8 @@ func (r *copyRequest) defineTable(c *jobgen.Copy) error {
 		return errors.New("--all-objects and --privileges are for a copy between databases, without a table in their URLs")
 	}
 	if r.tables != nil || r.exclude != nil || r.noConstraints || r.restart || r.follows || r.cutover {
-		return errors.New("--tables, --exclude, --no-constraints, --restart, --follow and --cutover are for a copy from a database, without a table in its URL, to a database or a folder")
+		return errors.New("--tables, --exclude, --no-constraints, --restart, --follow and --cutover are for a copy from a database, " +
+			"without a table in its URL, to a database or a folder")
 	}
 	c.Name = r.name(c.From, c.To)
 	c.WriteRequest = plugin.WriteRequest{Keys: r.keys, Replace: r.replace, Evolve: r.evolve, Format: r.format}

@@ -78,7 +78,8 @@ func printCompared(w io.Writer, r verify.Compared) error {
 		fmt.Fprintf(w, "compared only with the lower precision of the target: %s\n", printable(strings.Join(r.Rounded, ", ")))
 	}
 	if r.Repeated > 0 {
-		fmt.Fprintf(w, "not in the target, because a later row of the source has the same key (%s): %s\n", printable(strings.Join(r.Keys, ", ")), counted(r.Repeated, "row"))
+		fmt.Fprintf(w, "not in the target, because a later row of the source has the same key (%s): %s\n",
+			printable(strings.Join(r.Keys, ", ")), counted(r.Repeated, "row"))
 	}
 	if r.Outside > 0 {
 		fmt.Fprintf(w, "not compared, because they may be from runs with other variables or dates: %s of the target\n", counted(r.Outside, "row"))
@@ -169,7 +170,20 @@ type changedValues struct {
 }
 
 func viewCompared(r verify.Compared) comparedView {
-	v := comparedView{Sink: r.Sink, Target: r.Place, SourceRows: r.Source, TargetRows: r.Target, Differences: r.Differing, More: r.More, Changing: r.Changing, Inserts: r.Missed, Updates: r.Changed, Deletes: r.Extra, NotCompared: r.Missing, Rows: []differenceView{}}
+	v := comparedView{
+		Sink:        r.Sink,
+		Target:      r.Place,
+		SourceRows:  r.Source,
+		TargetRows:  r.Target,
+		Differences: r.Differing,
+		More:        r.More,
+		Changing:    r.Changing,
+		Inserts:     r.Missed,
+		Updates:     r.Changed,
+		Deletes:     r.Extra,
+		NotCompared: r.Missing,
+		Rows:        []differenceView{},
+	}
 	v.Rounded = r.Rounded
 	v.Repeated = r.Repeated
 	v.Outside = r.Outside

@@ -163,9 +163,19 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 	s.keys.Jobs = s.jobs
 	s.jobAPI.ids = state.NewJobIDs(time.Now, nodeNumber(s.Raft.ID()))
 	s.startServices()
-	s.Master = &master.Cluster{Jobs: state.New(s.Raft.LeaderStore(), time.Now, state.RandomID).TellDropped(s.record.sampler.Dropped), Blobs: s.Blobs, Plan: s.services.Jobs.PlanRun, Missing: s.keys.Lacks, Outlasts: s.jobAPI.outlasts,
-		FindMissing: s.keys.FindSealed,
-		Node:        s.Raft.ID(), Lease: s.Config.Lease, Wait: s.Config.JobScheduleStrategy == "WAIT", LogStatsEvery: s.Config.PrintExecutionInfoEvery, Log: s.Log}
+	s.Master = &master.Cluster{
+		Jobs:          state.New(s.Raft.LeaderStore(), time.Now, state.RandomID).TellDropped(s.record.sampler.Dropped),
+		Blobs:         s.Blobs,
+		Plan:          s.services.Jobs.PlanRun,
+		Missing:       s.keys.Lacks,
+		Outlasts:      s.jobAPI.outlasts,
+		FindMissing:   s.keys.FindSealed,
+		Node:          s.Raft.ID(),
+		Lease:         s.Config.Lease,
+		Wait:          s.Config.JobScheduleStrategy == "WAIT",
+		LogStatsEvery: s.Config.PrintExecutionInfoEvery,
+		Log:           s.Log,
+	}
 	s.Master.Hosts = s.hosts
 	s.Master.Leadership = s.Raft.Leadership
 	s.Master.Alone = s.isAlone

@@ -56,7 +56,8 @@ func (db *database) gaps(t *record.Schema, e *entry) (out []gap) {
 	add(generated != "", generatedColumns, keyOrSkip, lacksGenerated, generated, table)
 	addSolved(p.Filtered, "debezium", again, "publication %s has a row filter for table %s, so the log lacks the changes of the other rows", name, table)
 	addSolved(len(unlisted) > 0, "debezium", again, "the column list of publication %s omits (%s) of table %s", name, strings.Join(unlisted, ", "), table)
-	addSolved(p.Exists && !p.Complete, "debezium", "ALTER PUBLICATION "+name+" SET (publish = 'insert, update, delete, truncate')", "publication %s omits some kinds of changes", name)
+	addSolved(p.Exists && !p.Complete, "debezium", "ALTER PUBLICATION "+name+" SET (publish = 'insert, update, delete, truncate')",
+		"publication %s omits some kinds of changes", name)
 	addSolved(p.Exists && !p.ViaRoot && e.Kind == "p", "debezium", "ALTER PUBLICATION "+name+" SET (publish_via_partition_root = true)",
 		"publication %s has the changes of table %s under the names of its partitions, so none of them arrives", name, table)
 	if len(e.Children) > 0 && !db.mirror { // a mirror reads only the table's own rows

@@ -206,7 +206,8 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 	case t.PrimaryKey == nil && (h == nil || (!cdc.AcceptsKeyless(i.Options) && !e.adaptable)):
 		i.Keyless(option, name, t)
 	case t.PrimaryKey != nil && f.identity != "f" && slices.ContainsFunc(t.PrimaryKey.Columns, func(c string) bool { return !slices.Contains(f.identified, c) }):
-		i.SolvedBy(setFull).Reject(option, identify, "the log does not have the key (%s) of rows that are changed in table %s", strings.Join(t.PrimaryKey.Columns, ", "), name)
+		i.SolvedBy(setFull).Reject(option, identify, "the log does not have the key (%s) of rows that are changed in table %s",
+			strings.Join(t.PrimaryKey.Columns, ", "), name)
 	case h != nil && e.Publication.Member == "":
 		i.SolvedBy(h.statement).Reject(option, h.help, wouldBlock, name, h.reason)
 	case h != nil: // rejecting the job would not help the application, which may only insert
@@ -215,7 +216,8 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 	case e.Kind == "p" && !f.keyed:
 		i.Warn(option, "ALTER TABLE … REPLICA IDENTITY FULL whenever you add a partition", "each new partition of table %s needs its own replica identity, or UPDATE and DELETE on it fail", name)
 	case f.identity != "f" && f.large && !generated:
-		i.SolvedBy(setFull).Warn(option, identify, "the log of table %s omits unchanged TOAST values; unless the target keeps them, the job reads them from the table, where they may be newer", name)
+		i.SolvedBy(setFull).Warn(option, identify, "the log of table %s omits unchanged TOAST values; "+
+			"unless the target keeps them, the job reads them from the table, where they may be newer", name)
 	}
 	if len(i.Errors) > before {
 		return

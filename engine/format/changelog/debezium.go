@@ -57,7 +57,8 @@ func (Debezium) WriteOptions() []option.Option {
 }
 
 // Writing implements plugin.MessageFormat.
-func (Debezium) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, topic string, part plugin.MessagePart) (plugin.MessageWriting, error) {
+func (Debezium) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, topic string,
+	part plugin.MessagePart) (plugin.MessageWriting, error) {
 	source := `,"source":{"db":` + quoted(schema.Path.Database) + `,"schema":` + quoted(schema.Path.Schema) + `,"table":` + quoted(schema.Path.Table) + `}`
 	end := func(op string) string { return source + `,"op":"` + op + `","ts_ms":` }
 	e := envelope{

@@ -97,6 +97,22 @@ func isSQLite(path string) bool {
 	return string(head) == magic
 }
 
+// IsDatabase reports whether the place is a database without one of its tables.
+func (p Endpoint) IsDatabase() bool {
+	return (p.URL != "" || p.Scheme.ReadTables != nil) && p.Table == "" && !p.sets("query")
+}
+
+// StoresTables reports whether the place is a database or a warehouse, without one of its tables, or has a topic for each.
+func (p Endpoint) StoresTables() bool {
+	return p.IsDatabase() || p.HasChangeTopics() || (p.Scheme.ManyTables && p.Table == "")
+}
+
+// TakesTables reports whether the place is a database or a folder, which can have several tables.
+func (p Endpoint) TakesTables() bool {
+	k, err := kindOf(p.Path, "")
+	return p.StoresTables() || (p.Path != "" && err == nil && k.extension == "")
+}
+
 // IsLocal reports whether the place is a file or a folder of this machine.
 func (p Endpoint) IsLocal() bool {
 	return p.Path != "" && p.readUpload == nil && p.Scheme == plugin.FindScheme("file")

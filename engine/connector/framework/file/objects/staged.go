@@ -83,7 +83,9 @@ func (s *System) publish(ctx context.Context, from, to string) (found bool, err 
 	client := s.bucket.Client()
 	err = transfer.Publish(ctx, client, transfer.Target{Key: p.Key, Writer: p.Writer}, p.Upload, p.Parts)
 	if client.IsNoUpload(err) {
-		return true, retry.Permanent(advice.Errorf("publish %s: the store no longer has its upload, so its rows are missing from the target; run the job again from the start, and check whether a lifecycle rule of the bucket aborts uploads too early: %w", to, err))
+		return true, retry.Permanent(advice.Errorf("publish %s: the store no longer has its upload, "+
+			"so its rows are missing from the target; run the job again from the start, "+
+			"and check whether a lifecycle rule of the bucket aborts uploads too early: %w", to, err))
 	}
 	if err != nil {
 		return true, s.wrap(s.bucket.Fail(ctx, "put", p.Key, err))
