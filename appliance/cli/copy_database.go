@@ -110,7 +110,7 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, c jobgen.Co
 	}
 	if r.follows {
 		f := &followRun{copyRun: run, cutover: r.cutover, verify: r.verify, yes: r.yes, replaces: r.replace, slot: d.Slot()}
-		if f.plainText, err = textWithoutReplace(d); err != nil {
+		if err := f.define(d); err != nil {
 			return exitFailed, err
 		}
 		f.fromTopics = from.HasChangeTopics()

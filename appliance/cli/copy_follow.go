@@ -31,8 +31,9 @@ type followRun struct {
 	// fromTopics indicates that the source has neither a first copy nor a cutover.
 	fromTopics bool
 
-	plainText    []byte // the job file without --replace; nil unless the copy replaces the tables of a SQL database
-	emptiesFirst bool   // see errPlanAgain
+	database     jobgen.Database // see define
+	plainText    []byte          // the job file without --replace; nil unless the copy replaces the tables of a SQL database
+	emptiesFirst bool            // see errPlanAgain
 
 	lastCutover    time.Time // when the previous run of the copy was cut over; zero if it was not
 	repeatsCutover bool      // the command is the one that made that cutover
@@ -140,7 +141,49 @@ func (f *followRun) resumes(ctx context.Context, r *localRun, last lastOfJob) (_
 		}
 	}
 	r.sayResumed(last, "was stopped")
-	return true, f.keepSaveMode(ctx, r, last.ID)
+	return true, f.keepChoices(ctx, r, last.ID)
+}
+
+// define sets the job files of the copy.
+func (f *followRun) define(d jobgen.Database) (err error) {
+	f.database = d
+	if f.text, err = storedText(d); err != nil {
+		return err
+	}
+	f.plainText, err = textWithoutReplace(d)
+	return err
+}
+
+// storedText returns the job file of a copy as its run stores it.
+func storedText(d jobgen.Database) ([]byte, error) {
+	text, err := d.Text()
+	if err != nil {
+		return nil, err
+	}
+	return jobgen.WithoutResolvedSecrets(text, d.From, d.To)
+}
+
+// keepChoices gives a resumed run what the command chose from the state of the target when the run began.
+func (f *followRun) keepChoices(ctx context.Context, r *localRun, id string) error {
+	if f.slot == "" && f.plainText == nil { // nothing was chosen
+		return nil
+	}
+	row, err := r.state.Jobs.Job(ctx, id)
+	if err != nil {
+		return err
+	}
+	before, err := submit.ParseStored(row, nil)
+	if err != nil {
+		return err
+	}
+	d := f.database
+	d.Generated = jobgen.CopiesGenerated(before.Root)
+	if err := f.define(d); err != nil {
+		return err
+	}
+	f.keepSaveMode(before)
+	r.jobFile, err = f.parse()
+	return err
 }
 
 func (f *followRun) approve(ctx context.Context, r *localRun, p *plan.Plan) error {

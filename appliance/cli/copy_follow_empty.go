@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/jobgen"
-	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/plugin/savemode"
 )
@@ -23,11 +23,7 @@ func textWithoutReplace(d jobgen.Database) ([]byte, error) {
 		return nil, nil
 	}
 	d.Replace = false
-	text, err := d.Text()
-	if err != nil {
-		return nil, err
-	}
-	return jobgen.WithoutResolvedSecrets(text, d.From, d.To)
+	return storedText(d)
 }
 
 // start is runJob, with a second attempt after errPlanAgain.
@@ -41,25 +37,11 @@ func (f *followRun) start(ctx context.Context, t *terminal, request runRequest) 
 }
 
 // keepSaveMode lets the same command resume a run that has emptied its tables first.
-func (f *followRun) keepSaveMode(ctx context.Context, r *localRun, id string) error {
-	if f.plainText == nil {
-		return nil
-	}
-	row, err := r.state.Jobs.Job(ctx, id)
-	if err != nil {
-		return err
-	}
-	before, err := submit.ParseStored(row, nil)
-	if err != nil {
-		return err
-	}
+func (f *followRun) keepSaveMode(before *job.File) {
 	mode := before.Root.Get("sink").Value.Items[0].Get("data_save_mode")
-	if mode == nil || mode.Value.Text == savemode.DropData {
-		return nil
+	if f.plainText != nil && mode != nil && mode.Value.Text != savemode.DropData {
+		f.text = f.plainText
 	}
-	f.text = f.plainText
-	r.jobFile, err = f.parse()
-	return err
 }
 
 // emptyTargets is the last step before a new run is recorded, so a kill cannot leave a run that resumes on the old rows.

@@ -123,4 +123,28 @@ func TestAResumedCopyKeepsItsColumnsAndTypes(t *testing.T) {
 	s.program = testbed.Seikan(t)
 	s.run(append(follow, "--cutover")...)
 	sameRows(t, "the target", target.rows("SELECT * FROM items"), []string{"1,9" + places, "2,3" + places})
+
+	restart := append(follow, "--restart", "--yes")
+	copied := []string{"1,1" + places, "2,3" + places}
+	startOver := func() {
+		target.exec("DELETE FROM items")
+		current := s.start(restart...)
+		target.waitForItems(current, copied...)
+		current.stop(syscall.SIGINT)
+	}
+	startOver() // into the table of release 0.3.0
+	target.exec("ALTER TABLE items ADD twice int DEFAULT 0")
+	source.exec("UPDATE items SET name = name")
+	s.run(append(follow, "--cutover")...)
+	sameRows(t, "a copy that began without the column", target.rows("SELECT twice FROM items"), []string{"0", "0"})
+
+	startOver()
+	source.exec("ALTER TABLE items ADD thrice int GENERATED ALWAYS AS (id * 3) STORED")
+	s.run(append(follow, "--cutover")...)
+	sameRows(t, "a copy that began with the column", target.rows("SELECT twice, thrice FROM items"), []string{"2,3", "4,6"})
+
+	target.exec("ALTER TABLE items MODIFY twice int AS (id * 2) STORED")
+	startOver()
+	s.run(append(follow, "--cutover")...)
+	sameRows(t, "a target that generates a column", target.rows("SELECT twice, thrice FROM items"), []string{"2,3", "4,6"})
 }

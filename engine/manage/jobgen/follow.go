@@ -48,9 +48,6 @@ func (d Database) Slot() string {
 	return fmt.Sprintf("seikan_copy_%.6x", sha256.Sum256([]byte(d.Name)))
 }
 
-// GeneratedKey is the option by which Postgres-CDC copies generated columns.
-const GeneratedKey = "generated-columns"
-
 // followTree is tree for a copy that follows changes. Its tables, and their names in the target, are those of a plain copy.
 func (d Database) followTree() (*conf.Node, error) {
 	if d.From.HasChangeTopics() {
@@ -105,19 +102,23 @@ func (d Database) followTree() (*conf.Node, error) {
 	if d.Keyless {
 		source.Put("keyless-tables", conf.TextAt(conf.Pos{}, "follow"))
 	}
-	if to := d.To.server(); d.Generated && t.Product == jdbcurl.PostgreSQL && (to == nil || to.Product != t.Product) {
-		source.Put(GeneratedKey, conf.TextAt(conf.Pos{}, "copy")) // PostgreSQL generates them itself
+	if d.copiesGenerated() {
+		source.Put(GeneratedKey, conf.TextAt(conf.Pos{}, copyGenerated))
 	}
 	d.addKeys(source)
 	d.From.setPassword(source)
 	if d.Slot() != "" {
 		source.Fields = append(source.Fields, conf.Entry("slot.name", d.Slot()))
 	}
-	table := "${table_short_flat_name:" + schema + "}"
+	return d.followJob(plugin, source, d.followedName(schema))
+}
+
+// followedName returns the placeholder for the name of a table in the target. schema is the source's defaultSchema.
+func (d Database) followedName(schema string) string {
 	if d.keepsSchemas() {
-		table = "${table_short_name:" + schema + "}"
+		return "${table_short_name:" + schema + "}"
 	}
-	return d.followJob(plugin, source, table)
+	return "${table_short_flat_name:" + schema + "}"
 }
 
 // defaultSchema returns the schema of the tables that a plain copy names without one, or "" for MySQL.

@@ -25,8 +25,9 @@ const (
 const formSample = 16 << 20
 
 // ChooseForms gives fields with several types the type of most values, except where the target has them as JSON.
-// It also leaves out the column for other fields where an existing table lacks it.
+// It also leaves out the column for other fields, and generated columns, where an existing table lacks them.
 func (d *Database) ChooseForms(ctx context.Context) error {
+	d.omitGenerated(ctx)
 	if err := d.omitExtra(ctx); err != nil {
 		return err
 	}

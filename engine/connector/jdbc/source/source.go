@@ -155,6 +155,9 @@ func (s *Source) Tables() []*record.Schema {
 	return out
 }
 
+// GeneratedColumns returns the columns that the database computes in the table at a position of Tables.
+func (s *Source) GeneratedColumns(table int) []string { return s.tables[table].generated }
+
 // Traits reports the source as Replayable if every table is read in a total order. A query without a key has no
 // order: sorting its whole result could cost more than reading it. A snapshot ends with the attempt, so nothing is read from it twice.
 func (s *Source) Traits() plugin.SourceTraits {
