@@ -20,6 +20,9 @@ type verifyChoice struct {
 // compares reports whether all rows are compared. That is the default for a copy that fills the tables of an application.
 func (v verifyChoice) compares(fills bool) bool { return v.on || (fills && !v.given) }
 
+const conversionRemedy = "if a type or a trigger of the target changes the values, copying again does not help: " +
+	"correct the table, or accept the values with --verify=false"
+
 // compare compares all rows after the copy, and returns the exit code. Differences change it only with --verify, because the
 // source may be in use.
 func (c *databaseCopy) compare(ctx context.Context, t *terminal, request runRequest) int {
@@ -37,8 +40,9 @@ func (c *databaseCopy) compare(ctx context.Context, t *terminal, request runRequ
 	case err != nil:
 		err = fmt.Errorf("the rows were copied, but cannot be compared: %w", err)
 	case differing > 0:
-		err = fmt.Errorf("after the copy, rows differ in %s; stop all writes to the source, and copy it again with --replace",
-			counted(differing, "table"))
+		err = fmt.Errorf("after the copy, rows differ in %s; "+
+			"if the source has changed or the target had rows, stop all writes, and copy it again with --replace; %s",
+			counted(differing, "table"), conversionRemedy)
 	default:
 		if !request.quiet {
 			fmt.Fprintf(t.err, "Compared by key and value: %s in %s.\n", counted(rows, "row"), counted(len(results), "table"))

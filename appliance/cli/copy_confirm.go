@@ -49,6 +49,9 @@ func (f *followRun) confirmRestart(ctx context.Context, t *terminal, p *plan.Pla
 		return fmt.Errorf("this copy was cut over at %s, so %w", f.lastCutover.Local().Format(boxTime), errCutOver)
 	}
 	warnOfCutover(t, f.lastCutover, "copying again")
+	if f.replaces {
+		fmt.Fprintln(t.err, "  --replace deletes everything that was written to the copied tables since the cutover")
+	}
 	if asked := (&questioner{ctx: ctx, t: t}); !f.yes && asked.possible() && !asked.yes("Overwrite the target?") {
 		return errStaysCutOver
 	}

@@ -26,16 +26,21 @@ func fillingSinkOf(p *plan.Plan) plugin.FillingSink {
 }
 
 // surveyFilling returns nil unless a copy fills tables that an application has created in another engine.
-func surveyFilling(ctx context.Context, p *plan.Plan, log *slog.Logger) *plugin.Filling {
+// refusal says why a new mirror must not delete their rows.
+func surveyFilling(ctx context.Context, p *plan.Plan, log *slog.Logger) (_ *plugin.Filling, refusal error) {
 	sink := fillingSinkOf(p)
 	if sink == nil {
-		return nil
+		return nil, nil
 	}
 	found, err := sink.SurveyFilling(ctx)
+	if errors.As(err, new(plugin.RefusedDeletion)) {
+		return found, fmt.Errorf("%w\n  nothing was copied or deleted; delete the referring rows first, "+
+			"or add --set mirror=false to keep the rows of the target", err)
+	}
 	if err != nil && ctx.Err() == nil { // the job waits for the target, or fails with a remedy
 		log.Warn("cannot examine the existing tables of the target, so their rows are compared only with --verify")
 	}
-	return found
+	return found, nil
 }
 
 // fillingText words a plugin.Filling for the flags of copy.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -105,6 +106,10 @@ func (f *followRun) report(t *terminal, code int) {
 	case f.finished:
 		printCutover(t.err, f.result)
 	case f.result.Status == state.CutoverFailed && code == exitFailed:
+		rowsDiffer := slices.ContainsFunc(f.result.Problems, func(p state.CutoverProblem) bool { return p.Code == state.RowsDiffer })
+		if rowsDiffer && f.fills && f.result.Verify {
+			fmt.Fprintln(t.err, "note: seikan verify SOURCE TARGET, with the same choice of tables, shows the rows\n  "+conversionRemedy)
+		}
 		fmt.Fprintln(t.err, "The copy has not ended: without --cutover, the same command keeps following the changes.")
 		if f.retained != "" {
 			fmt.Fprintln(t.err, f.retained)
@@ -187,7 +192,7 @@ func (f *followRun) keepChoices(ctx context.Context, r *localRun, id string) err
 }
 
 func (f *followRun) approve(ctx context.Context, r *localRun, p *plan.Plan) error {
-	found := surveyFilling(ctx, p, r.log)
+	found, refusal := surveyFilling(ctx, p, r.log)
 	f.fills = found != nil
 	r.scan.end() // a question may follow
 	r.digest.flush(false)
@@ -206,6 +211,9 @@ func (f *followRun) approve(ctx context.Context, r *localRun, p *plan.Plan) erro
 	}
 	if f.emptiesFirst {
 		return emptyTargets(ctx, r, p)
+	}
+	if refusal != nil {
+		return refusal
 	}
 	return f.confirmDeletes(ctx, r.t, p)
 }

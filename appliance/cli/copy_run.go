@@ -177,13 +177,14 @@ func (c *databaseCopy) resumes(ctx context.Context, r *localRun, last lastOfJob)
 }
 
 func (c *databaseCopy) approve(ctx context.Context, r *localRun, p *plan.Plan) error {
-	refreshes := c.onlyNew || (c.repeats && !c.verify.on)
+	confirmed := c.repeats && !c.verify.on
+	refreshes := c.onlyNew || (confirmed && !c.replaces)
 	if err := c.copyRun.approve(ctx, r, p); err != nil || refreshes {
 		return err
 	}
-	found := surveyFilling(ctx, p, r.log)
+	found, _ := surveyFilling(ctx, p, r.log) // only a mirror is refused
 	c.fills = found != nil
-	if r.restore != "" {
+	if r.restore != "" || confirmed {
 		return nil
 	}
 	return confirmFilling(ctx, r, p, found, !c.replaces, c.yes)

@@ -60,7 +60,7 @@ func TestACopyFillsTheTablesOfAnApplication(t *testing.T) {
 
 	target.run(`CREATE FUNCTION shift() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.expires := NEW.expires + ''1s''; RETURN NEW; END';
 		CREATE TRIGGER shift BEFORE INSERT OR UPDATE ON users FOR EACH ROW EXECUTE FUNCTION shift()`)
-	lacksAll(t, seikan(t, state, 0, args...), "rows differ") // a repetition is only counted
+	contains(t, seikan(t, state, 0, args...), "rows differ", "--verify=false")
 	contains(t, seikan(t, state, 1, append(args, "--verify")...), "1 row with differences", "rows differ in 1 table")
 	contains(t, seikan(t, t.TempDir(), 0, args...), "warning: after the copy, rows differ", "1 table with differing rows")
 
@@ -76,6 +76,8 @@ func TestACutoverComparesOnlyTheRowsOfAnApplication(t *testing.T) {
 	args := []string{"copy", source.url, target.url, "--follow", "--exclude", "words,plugin", "--replace"}
 	target.run("CREATE TABLE outside (id int REFERENCES users ON DELETE CASCADE); INSERT INTO outside VALUES (3)")
 	contains(t, seikan(t, state, 1, args...), "outside", "the job changes no other table")
+	cutover := []string{"copy", source.url, target.url, "--follow", "--exclude", "words,plugin", "--cutover", "--strict"}
+	contains(t, seikan(t, state, 3, cutover...), "outside to ", "nothing was copied or deleted")
 	target.expect("SELECT count(*) FROM posts; DELETE FROM outside RETURNING id", "1, 3")
 	follow(t, state, args, syscall.SIGINT, func() {
 		source.run("DELETE FROM posts WHERE user_id = 4; DELETE FROM users WHERE id = 4; UPDATE users SET seen = '2026-02-01T08:00:00'")
@@ -83,11 +85,26 @@ func TestACutoverComparesOnlyTheRowsOfAnApplication(t *testing.T) {
 	})
 	args = append(args, "--cutover", "--strict")
 	target.run("UPDATE users SET token = 'abd' WHERE id = 1")
-	contains(t, seikan(t, state, 1, args...), "changed 1")
+	contains(t, seikan(t, state, 1, args...), "changed 1", "seikan verify ", "--verify=false")
 	target.run("UPDATE users SET token = 'abc' WHERE id = 1")
-	contains(t, seikan(t, state, 0, args...), "Compared by key and value: 3 rows in 2 tables.")
+	contains(t, seikan(t, state, 0, cutover...), "Compared by key and value: 3 rows in 2 tables.")
 	expectFilled(target)
 	target.expectNoLeftovers()
+
+	target.run("INSERT INTO users (id, name) VALUES (9, 'new')")
+	contains(t, seikan(t, state, 0, cutover...), "was cut over")
+	target.expect("SELECT name FROM users WHERE id = 9", "new")
+}
+
+func TestOrphansOutsideTheCopyAreADifference(t *testing.T) {
+	t.Parallel()
+	const users = "CREATE TABLE users (id integer PRIMARY KEY);"
+	source := newDatabase(t, "sqlite", users+"INSERT INTO users VALUES (1)")
+	target := newDatabase(t, "sqlite", users+`CREATE TABLE own (id int REFERENCES users);
+		INSERT INTO users VALUES (3); INSERT INTO own VALUES (3)`)
+	out := seikan(t, t.TempDir(), 0, "copy", source.url, strings.TrimSuffix(target.url, "?foreign_keys=on"), "--replace")
+	contains(t, out, "table own", "outside the copy")
+	lacksAll(t, out, "no known differences")
 }
 
 func TestTranslatedTypesAreNamedOnce(t *testing.T) {

@@ -148,7 +148,7 @@ func (ANSI) ColumnName(name string) string { return name }
 func (ANSI) MayCreate(context.Context, *sql.Conn, string) error { return nil }
 
 // Violations finds none: the database refuses such rows.
-func (ANSI) Violations(context.Context, *sql.Conn, []record.TablePath) ([]string, error) {
+func (ANSI) Violations(context.Context, *sql.Conn, []record.TablePath) ([]Violation, error) {
 	return nil, nil
 }
 

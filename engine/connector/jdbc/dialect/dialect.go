@@ -126,7 +126,7 @@ type Catalog interface {
 	// Estimate returns the number of rows according to the database's statistics, or false if it has none.
 	Estimate(ctx context.Context, conn *sql.Conn, path record.TablePath) (int64, bool, error)
 	// Violations describes the foreign keys from and to some tables that rows violate.
-	Violations(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]string, error)
+	Violations(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]Violation, error)
 }
 
 // Types maps column types and values to those of the database.

@@ -31,6 +31,12 @@ func (k ForeignKey) Acts() bool {
 	return (k.OnDelete != "" && k.OnDelete != "RESTRICT") || (k.OnUpdate != "" && k.OnUpdate != "RESTRICT")
 }
 
+// Violation describes the rows that violate a foreign key which the database does not enforce.
+type Violation struct {
+	Text        string
+	FromOutside bool // only the parent is among the tables
+}
+
 // Move takes the rows of a staging table to their table.
 type Move struct {
 	Index    int // of To, as in ForeignKey

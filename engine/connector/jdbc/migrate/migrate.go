@@ -97,8 +97,16 @@ func (m *migration) Complete(ctx context.Context, c *schema.Completion, cutoverO
 	if err != nil {
 		return err
 	}
-	for _, text := range violations {
-		c.Log.Warn("a foreign key is violated: " + text) // the source has the same rows
+	for _, v := range violations {
+		c.Log.Warn("a foreign key is violated: " + v.Text)
+		if !v.FromOutside { // the source has the same rows
+			continue
+		}
+		c.Report(report.Difference{
+			Code:   report.RowsExtra,
+			Cause:  "rows of a table outside the copy refer to rows that the copied tables lack",
+			Remedy: "in the target, delete or correct the rows that PRAGMA foreign_key_check lists",
+		})
 	}
 	return m.forget(ctx, c, made, created)
 }

@@ -71,7 +71,7 @@ func (d files) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Moves
 }
 
 // Violations implements dialect.Catalog.
-func (d files) Violations(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (out []string, err error) {
+func (d files) Violations(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (out []dialect.Violation, err error) {
 	find := finder(tables)
 	var children []string
 	const list = `SELECT DISTINCT s.name, f."table" FROM sqlite_schema s, pragma_foreign_key_list(s.name) f WHERE s.type = 'table' ORDER BY 1`
@@ -82,10 +82,12 @@ func (d files) Violations(ctx context.Context, conn *sql.Conn, tables []record.T
 	})
 	for _, child := range slices.Compact(children) {
 		failed := dialect.Texts(ctx, conn, d, "SELECT parent, count(*) FROM pragma_foreign_key_check(?) GROUP BY parent", []any{child}, func(row []string) {
-			out = append(out, fmt.Sprintf("%s rows of table %s refer to rows that table %s lacks", row[1], child, row[0]))
+			v := dialect.Violation{Text: fmt.Sprintf("%s rows of table %s refer to rows that table %s lacks", row[1], child, row[0])}
+			v.FromOutside = find(child) == dialect.Outside && find(row[0]) != dialect.Outside
+			out = append(out, v)
 		})
 		if cause := new(dialect.StatementError); errors.As(failed, &cause) && d.Classify(failed) == dialect.Permanent { // the parent has no such key
-			out, failed = append(out, cause.Error()), nil
+			out, failed = append(out, dialect.Violation{Text: cause.Error()}), nil
 		}
 		err = errors.Join(err, failed)
 	}
