@@ -132,10 +132,10 @@ func TestADatabaseSwapsATableWithoutAKey(t *testing.T) {
 	}
 }
 
-// swapOnlyOwnTargets changes tables whose targets are the job's own, have a foreign row, or feed a materialized view.
+// swapOnlyOwnTargets changes tables whose targets are the job's own, have or get a foreign row, or feed a materialized view.
 func swapOnlyOwnTargets(t *testing.T, to clickHouse) {
 	script := ""
-	for _, table := range []string{"own", "filled", "viewed"} {
+	for _, table := range []string{"own", "filled", "viewed", "joined", "replaced"} {
 		script += fmt.Sprintf("CREATE TABLE %s AS SELECT 1 n; ALTER TABLE %[1]s REPLICA IDENTITY FULL;", table)
 	}
 	r := newSwapRun(t, "postgres", script, to.url())
@@ -147,7 +147,13 @@ func swapOnlyOwnTargets(t *testing.T, to clickHouse) {
 	r.shows("own: following")
 	_, err = to.try("CREATE MATERIALIZED VIEW seen ENGINE = Log AS SELECT n FROM viewed")
 	r.Must(err)
-	r.from.run(t, "UPDATE filled SET n = 2; UPDATE viewed SET n = 2; UPDATE own SET n = 2")
+	r.from.run(t, "INSERT INTO joined VALUES (3); INSERT INTO replaced VALUES (3)")
+	r.equals(to, "joined")
+	r.equals(to, "replaced")
+	_, err = to.try("INSERT INTO joined VALUES (9)\nTRUNCATE TABLE replaced\nINSERT INTO replaced VALUES (9)")
+	r.Must(err)
+	r.from.run(t, `BEGIN; UPDATE filled SET n = 2; UPDATE viewed SET n = 2; UPDATE own SET n = 2;
+		UPDATE joined SET n = 2; DELETE FROM replaced; COMMIT`)
 	r.equals(to, "own")
 	r.shows("filled: out of sync")
 	r.shows("viewed: out of sync")
@@ -156,21 +162,31 @@ func swapOnlyOwnTargets(t *testing.T, to clickHouse) {
 	r.Must(r.resync("filled"))
 	r.equals(to, "filled")
 	r.shows("filled: following")
+	r.shows("joined: out of sync")
+	r.shows("replaced: out of sync")
+	r.from.run(t, "INSERT INTO replaced VALUES (4)")
+	r.Must(cmp.Or(hasNumbers(to, "joined", "1 3 9"), wait.Poll(func() error { return hasNumbers(to, "replaced", "4 9") })))
+	r.Must(r.resync("joined"))
+	r.equals(to, "joined")
+	r.shows("joined: following")
 
 	r.from.run(t, "INSERT INTO own VALUES (3)")
 	r.equals(to, "own")
 	r.stop(r.running)
-	_, err = to.try("INSERT INTO own VALUES (9)") // only a swap removes it
-	r.from.run(t, "INSERT INTO own VALUES (4)")
+	_, err = to.try("INSERT INTO joined VALUES (9)")
+	r.from.run(t, "INSERT INTO own VALUES (4); INSERT INTO joined VALUES (4)")
 	r.start()
-	r.Must(cmp.Or(err, wait.Poll(func() error { return hasNumbers(to, "own", "2 3 4 9") })))
+	r.Must(cmp.Or(err, wait.Poll(func() error { return hasNumbers(to, "joined", "2 2 4 9") })))
 	r.from.run(t, "INSERT INTO own VALUES (5)")
-	r.Must(wait.Poll(func() error { return hasNumbers(to, "own", "2 3 4 5 9") }))
+	r.equals(to, "own")
+	r.shows("joined: following")     // a stop leaves no doubt
 	r.Must(r.running.Process.Kill()) // no checkpoint has the last inserts
 	_ = r.running.Wait()
 	r.start()
+	r.shows("joined: out of sync")
 	r.equals(to, "own")
 	r.shows("own: following")
+	r.Must(hasNumbers(to, "joined", "2 2 4 4 9"))
 	if tables, err := to.try("SHOW TABLES LIKE '%seikan%'"); tables != "" || err != nil {
 		t.Errorf("staging tables are left: %q, %v", tables, err)
 	}

@@ -42,7 +42,7 @@ func swapRepairs(reason string) bool {
 // swapIfDue ends the section for a swap of the tables that need one. It reports whether there are any.
 func (f *follower) swapIfDue(now time.Time) (due bool) {
 	r := &f.reader.repairs
-	if now.Sub(r.swapped) < swapPause {
+	if now.Sub(r.swapped) < swapPause || f.inDoubt() { // the target may have inserts that are not counted yet
 		return false
 	}
 	for _, name := range f.section.Owned {

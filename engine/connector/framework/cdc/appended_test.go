@@ -21,7 +21,10 @@ func (exactLog) Contains(string) (func(*Transaction) bool, error) {
 type appendingTarget struct {
 	plugin.Clearer
 	name, obstacle string
+	rows           int64
 }
+
+func (a appendingTarget) CountRows(context.Context) (int64, error) { return a.rows, nil }
 
 func (a appendingTarget) Clearable() string { return a.name }
 
@@ -43,12 +46,15 @@ func TestOnlyAMirrorSwapsAnAppendedTableThatItOwns(t *testing.T) {
 	for name, c := range map[string]struct {
 		in                           incident
 		owned, obstacle              string
+		rows                         int64
 		noMirror, appends, upgrading bool
 		swaps, differs               bool
 	}{
 		"owned":                   {in: truncated, owned: "a", swaps: true},
 		"of an earlier release":   {in: truncated, differs: true},
 		"requested":               {in: resync, swaps: true},
+		"rows added later":        {in: truncated, owned: "a", rows: 1, differs: true},
+		"requested, rows added":   {in: resync, owned: "a", rows: 1, swaps: true},
 		"told to keep rows":       {in: incident{Table: "t", Request: 1}, owned: "a"},
 		"restored without mirror": {in: truncated, owned: "a", noMirror: true, differs: true},
 		"requested, no mirror":    {in: resync, noMirror: true},
@@ -63,11 +69,36 @@ func TestOnlyAMirrorSwapsAnAppendedTableThatItOwns(t *testing.T) {
 		e := restored(t, progress{Tables: next.Tables, Owned: map[string]string{"t": c.owned}})
 		e.source = NewSource(Config{Database: exactLog{}, Capture: moreCapture{}, Mirror: !c.noMirror, FollowsKeyless: !c.appends,
 			Has: func(release.Feature) bool { return !c.upgrading }}).(*source)
-		e.task = e.task.WithTargets(oneTarget{e.task.Targets(), appendingTarget{name: "a", obstacle: c.obstacle}})
+		e.task = e.task.WithTargets(oneTarget{e.task.Targets(), appendingTarget{name: "a", obstacle: c.obstacle, rows: c.rows}})
 		e.disownChanged(next)
 		err := e.applyIncidents(t.Context(), next, next, positionToken{Incidents: []incident{c.in}, Next: &endReason{}})
 		if s := next.States["t"]; err != nil || s.Pass != 0 || (s.Reload != "") != c.swaps || (s.Differs != "") != c.differs {
 			t.Errorf("%s: %+v, %v", name, s, err)
+		}
+	}
+}
+
+func TestASwapEndsOnlyIfTheJobExplainsTheRowsOfTheTarget(t *testing.T) {
+	for sent, ends := range map[tally]bool{
+		{}:                      false,
+		{Min: 3, Max: 3}:        true,
+		{Min: 2, Max: 2}:        false,
+		{Min: 2, Max: 4}:        true,
+		{Min: 4, Max: 4}:        false,
+		{Waived: true}:          true,
+		{Partial: true}:         false,
+		{Partial: true, Max: 1}: true,
+	} {
+		next := &section{Tables: []*record.Schema{named("t")}, States: tableStates{"t": {Pass: 1, Prune: true, Swap: "a", Cause: "c"}}}
+		e := restored(t, progress{Tables: next.Tables, Owned: map[string]string{"t": "a"}, Sent: tallies{"t": sent}})
+		e.source = NewSource(Config{Database: exactLog{}, Capture: moreCapture{}, Mirror: true, FollowsKeyless: true,
+			Has: func(release.Feature) bool { return true }}).(*source)
+		e.task = e.task.WithTargets(oneTarget{e.task.Targets(), appendingTarget{name: "a", rows: 3}})
+		e.Reading = []string{"t"}
+		e.Read = []plugin.Split{{Table: "t", At: record.Position{Rows: 2}}}
+		err := e.reviewLoads(t.Context(), next)
+		if s := next.States["t"]; err != nil || (s.Pass != 0) != ends || (s.Differs == "") != ends || !e.offersSwap("t") {
+			t.Errorf("%+v: %+v, %v", sent, s, err)
 		}
 	}
 }

@@ -51,6 +51,7 @@ type collector struct {
 type tableRows struct {
 	schema   *record.Schema
 	output   output
+	owned    bool // see section.Owned
 	key      []int
 	spared   []int // the columns of the output that updates leave as they are in the target
 	decoder  Decoder
@@ -73,6 +74,7 @@ func newCollector(f *follower, log Log) (*collector, error) {
 		}
 		r := &tableRows{schema: f.reader.source.withMeanings(t), decoder: d, output: f.outputs[i]}
 		r.misfits, _ = d.(MisfitDecoder)
+		r.owned = f.section.owns(t.Table())
 		r.spared = f.sparedColumns(i)
 		if t.PrimaryKey != nil {
 			for _, name := range t.PrimaryKey.Columns {
@@ -208,6 +210,9 @@ func (c *collector) take(e *Event, kind record.RowKind, row [][]byte) {
 		return
 	}
 	c.add(r, kind, row)
+	if r.owned {
+		f.countSent(r.schema.Table())
+	}
 	if kind == record.Delete && e.Survivor != nil && f.deletesByKey(e.Table) { // the delete removes the survivor too
 		c.add(r, record.Insert, e.Survivor)
 	}

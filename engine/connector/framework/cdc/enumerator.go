@@ -39,6 +39,7 @@ type progress struct {
 	Unrenamed map[string][]string `json:"unrenamed,omitempty"` // by table, see noteOmittedJoins
 	Moved     []string            `json:"moved,omitempty"`     // see noteMoved
 	Owned     map[string]string   `json:"owned,omitempty"`     // by table, its record.TableAction.Targets; see swap.go
+	Sent      tallies             `json:"sent,omitempty"`      // to the Owned targets, up to the last finished section
 
 	// Tables, Kept and the following fields are copies of the newest section's, for TableReport and for the section after the tables that are read.
 	States  tableStates          `json:"states,omitempty"`
@@ -272,7 +273,7 @@ func (e *enumerator) prepareFollowing(ctx context.Context) (err error) {
 		}
 	}
 	e.disownChanged(next)
-	if err := e.reviewFirstCopies(ctx, next); err != nil {
+	if err := e.reviewLoads(ctx, next); err != nil {
 		return err
 	}
 	for _, name := range e.Reading {

@@ -65,6 +65,9 @@ func (e *enumerator) advance(ctx context.Context, ended plugin.Split) error {
 		}
 	}
 	e.Paused = nil
+	for table, rows := range end.Sent {
+		e.Sent.add(table, rows)
+	}
 	e.noteOmittedChanges(&last, end.Omitted)
 	e.noteOmittedJoins(&last, end.Omitted)
 	if last.Unread { // requests wait until the tables have been read
@@ -204,6 +207,7 @@ func (e *enumerator) dropRemovedTables(next *section) (tables []*record.Schema, 
 	depart := func(name string, t *record.Schema) {
 		e.depart(t)
 		delete(e.Owned, name)
+		delete(e.Sent, name)
 		if e.source.pattern != nil && e.source.planned[name] == nil {
 			gone = append(gone, name)
 		}

@@ -26,6 +26,8 @@ type positionToken struct {
 	Pages map[string]passProgress `json:"pages,omitempty"`
 	// Options overrides record.Schema.Options of the section's tables, by table. See tableoptions.go.
 	Options map[string]map[string]string `json:"options,omitempty"`
+	// Sent counts the rows of the section so far that went to owned targets.
+	Sent tallies `json:"sent,omitempty"`
 	// Incidents lists the incidents of the section so far.
 	Incidents []incident `json:"incidents,omitempty"`
 	// Next is set at the end of a split, if something changes there.

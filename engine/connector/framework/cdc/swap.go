@@ -17,7 +17,7 @@ import (
 //
 // For targets that only append (appended.go), a swap is the one repair. The job swaps them by itself only if it owns them: they
 // were empty when it first read the table, or a user has asked for a resync that deletes. It gives them up as soon as a swap
-// could delete anything else or has an obstacle. The table is then out of sync instead of repaired.
+// could delete anything else (tally.go) or has an obstacle. The table is then out of sync instead of repaired.
 
 // clearers returns the targets of a table if the job may swap them, else nil.
 func (e *enumerator) clearers(table string) []plugin.Clearer {
@@ -49,7 +49,7 @@ func (e *enumerator) mayOwn(table string) bool {
 
 // ownIfEmpty is called before a table is read.
 func (e *enumerator) ownIfEmpty(ctx context.Context, table string) {
-	if e.owns(table) || !e.mayOwn(table) {
+	if e.owns(table) || !e.mayOwn(table) || !e.source.db.Exact() {
 		return
 	}
 	for _, target := range e.clearers(table) {
@@ -111,6 +111,7 @@ func (e *enumerator) disown(next *section, table string) {
 		return
 	}
 	delete(e.Owned, table)
+	delete(e.Sent, table)
 	if e.source.planned[table] == nil || e.source.matchesRows(e.task, table) { // it has left the job, or has a key now
 		return
 	}
@@ -150,6 +151,11 @@ func (e *enumerator) reviewOwnership(ctx context.Context, next *section, in inci
 		return nil
 	}
 	able, err := e.canSwap(ctx, name)
+	if mayReload := in.Effect != 0 || in.Missing; able && requested {
+		e.Sent.set(name, tally{Waived: true})
+	} else if able && mayReload {
+		able, err = e.explains(ctx, name, e.Sent[name].beforeLoad())
+	}
 	if able {
 		e.own(name)
 	} else if err == nil {
@@ -163,26 +169,37 @@ func (e *enumerator) keepsDroppedValues(next *section, table string) bool {
 	return next.Holds[table].OwnColumns || e.writesNulls(next, table)
 }
 
-// reviewFirstCopies handles the append-only tables that have just been read into their targets. If that was interrupted, owned
-// targets are emptied for another copy, because they have no complete table to keep.
-func (e *enumerator) reviewFirstCopies(ctx context.Context, next *section) error {
+// reviewLoads handles the append-only tables that have just been read. It abandons a swap that could delete foreign rows, and
+// asks for a swap after an interrupted first copy.
+func (e *enumerator) reviewLoads(ctx context.Context, next *section) error {
 	for _, name := range e.Reading {
 		state := next.States[name]
-		if state.Swap != "" || !e.mayOwn(name) {
+		_, stale := e.Stale[name]
+		swapping := state.Swap != ""
+		if !e.mayOwn(name) || (swapping && stale) { // such a swap begins again
 			continue
 		}
-		if _, stale := e.Stale[name]; stale && e.owns(name) {
+		loaded := e.loadedRows(name)
+		able, err := e.canSwap(ctx, name)
+		if able && swapping {
+			able, err = e.explains(ctx, name, e.Sent[name].afterLoad(loaded))
+		}
+		switch {
+		case err != nil:
+			return err
+		case !e.owns(name):
+		case !able:
+			e.disown(next, name)
+			if swapping { // the old target lacks the inserts that the snapshot contains
+				delete(next.Pieces, name)
+			}
+		case stale:
 			delete(e.Stale, name)
 			state.Reload = interruptedCopy
 			next.States.set(name, state)
-			continue
-		}
-		able, err := e.canSwap(ctx, name)
-		if err != nil {
-			return err
-		}
-		if !able {
-			e.disown(next, name)
+			e.Sent.set(name, tally{Partial: true})
+		default:
+			e.Sent.set(name, tally{Min: loaded, Max: loaded})
 		}
 	}
 	return nil
@@ -192,13 +209,13 @@ func (e *enumerator) reviewFirstCopies(ctx context.Context, next *section) error
 func (e *enumerator) beginReload(ctx context.Context, next *section, table string) (err error) {
 	old := next.States[table]
 	state := tableState{Reload: old.Reload, Deferred: old.Deferred, Unaligned: old.Unaligned}
-	swaps := e.owns(table) && state.Reload != interruptedCopy
+	swaps := e.owns(table)
 	if !e.owns(table) && e.source.planned[table].PrimaryKey == nil {
 		if swaps, err = e.canSwap(ctx, table); err != nil {
 			return err
 		}
 	}
-	action := record.TableAction{Kind: record.Clear, Table: table, Targets: e.Owned[table]}
+	action := record.TableAction{Kind: record.Clear, Table: table}
 	if swaps {
 		state.Pass, state.Prune = e.Section+1, true
 		state.Cause, state.Swap = state.Reload, e.swapTargets(table)
