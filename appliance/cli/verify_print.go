@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -73,6 +74,9 @@ func printCompared(w io.Writer, r verify.Compared) error {
 		counted(r.Source, "row"), counted(r.Target+r.Outside, "row"), result)
 	if len(r.Missing) > 0 {
 		fmt.Fprintf(w, "not compared, because the target does not have them: %s\n", printable(strings.Join(r.Missing, ", ")))
+	}
+	if len(r.Converted) > 0 {
+		fmt.Fprintf(w, "not compared, because the target converts them: %s\n", printable(strings.Join(r.Converted, ", ")))
 	}
 	if len(r.Rounded) > 0 {
 		fmt.Fprintf(w, "compared only with the lower precision of the target: %s\n", printable(strings.Join(r.Rounded, ", ")))
@@ -181,7 +185,7 @@ func viewCompared(r verify.Compared) comparedView {
 		Inserts:     r.Missed,
 		Updates:     r.Changed,
 		Deletes:     r.Extra,
-		NotCompared: r.Missing,
+		NotCompared: slices.Concat(r.Missing, r.Converted),
 		Rows:        []differenceView{},
 	}
 	v.Rounded = r.Rounded

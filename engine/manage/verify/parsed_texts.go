@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/plugin/fit"
@@ -27,10 +26,15 @@ func (t *Table) compareParsedTexts(source, target *record.Schema, zone *time.Loc
 	for i, c := range t.columns {
 		own, other := source.Columns[t.source.index[i]], target.Columns[t.target.index[i]]
 		inKey := slices.Contains(t.result.Keys, c.name)
-		if !isParsed(own, other, inKey) || t.source.types[i].Kind != own.Type.Kind || t.target.types[i].Kind != other.Type.Kind {
+		if !inKey && onlyTargetConverts(own, other) {
+			t.skipValues(i)
 			continue
 		}
-		if t.hashParsed(i, own, other, zone) && inKey {
+		if t.source.types[i].Kind != own.Type.Kind || t.target.types[i].Kind != other.Type.Kind {
+			continue
+		}
+		t.hashConverted(i, own, other)
+		if isParsed(own, other, inKey) && t.hashParsed(i, own, other, zone) && inKey {
 			t.respelledKey = true
 			t.refuseKey(i, fmt.Errorf("source and target spell the key column %s differently; copy the table again", c.name))
 		}
@@ -41,7 +45,10 @@ func (t *Table) compareParsedTexts(source, target *record.Schema, zone *time.Loc
 // have merged them, unless the column has room for only the digits of a UUID.
 func isParsed(own, other record.Column, inKey bool) bool {
 	if own.Type.Kind == record.Bytes {
-		return !strings.HasPrefix(own.Source, "bit(")
+		return !isBitField(own) || other.Type.Kind.Numeric()
+	}
+	if own.Type.Kind.Integer() {
+		return hasDates(other)
 	}
 	onlyDigits := other.Content == record.UUID && strings.HasSuffix(own.Source, "char(32)")
 	return own.Type.Kind == record.String && own.Content == "" && own.Numeral == nil && (!inKey || onlyDigits)
@@ -65,9 +72,8 @@ func (t *Table) hashParsed(i int, own, other record.Column, zone *time.Location)
 	case kind == record.Boolean:
 		source.hash[i] = eachText(own, hashBoolean)
 		target.hash[i] = integers(other.Type)
-	case kind == record.Decimal:
-		source.hash[i] = source.numerals(i, 0)
-		target.hash[i] = target.numerals(i, 0)
+	case kind.Numeric():
+		t.hashNumbers(i, own, other)
 	case kind != record.String:
 		return false
 	case other.Content == record.UUID:
@@ -79,7 +85,7 @@ func (t *Table) hashParsed(i int, own, other record.Column, zone *time.Location)
 	case other.Content == record.JSON:
 		source.hash[i] = eachText(own, hashJSON)
 		target.hash[i] = eachText(own, hashJSON)
-	case fit.PadsBytes(own):
+	case fit.PadsBytes(own) && !paddedType.MatchString(other.Source):
 		source.hash[i] = eachText(own, func(text []byte) uint64 { return maphash.Bytes(seed, text) })
 		target.hash[i] = source.hash[i]
 	default:
@@ -95,16 +101,6 @@ func bytesBecomeDates(input, target *record.Schema) bool {
 	return slices.ContainsFunc(input.Columns, func(c record.Column) bool {
 		at := target.Index(c.Name)
 		return c.Type.Kind == record.Bytes && at >= 0 && hasDates(target.Columns[at])
-	})
-}
-
-// eachText returns the hashing of the strings or bytes that come from a column of the source.
-func eachText(c record.Column, hash func(text []byte) uint64) hashing {
-	return eachValue(func(col arrow.Array, row int) uint64 {
-		if texts, ok := col.(*array.String); ok {
-			return hash(fit.TextOfBytes(c, []byte(texts.Value(row))))
-		}
-		return hash(fit.TextOfBytes(c, col.(*array.Binary).Value(row)))
 	})
 }
 

@@ -101,6 +101,10 @@ func (s *sink) roundings(narrow []*narrowColumn) (out []alteration) {
 	for _, c := range narrow {
 		switch {
 		case !c.allowed:
+		case c.misread:
+			add(c, report.ValuesChanged,
+				"values may get another meaning in the type of this column",
+				"convert them in the source's query")
 		case c.numericKey:
 			add(c, report.ValuesChanged,
 				"strings are converted to numbers in this column, which changes their formatting",

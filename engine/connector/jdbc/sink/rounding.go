@@ -24,6 +24,7 @@ type narrowColumn struct {
 	allowed  bool // such values are written, and counted in the report
 
 	numericKey bool // the test is one of numericKeyTests
+	misread    bool // the test is a misreadTest
 	widest     bool // evolve_schema would give the column no more digits
 }
 
@@ -39,6 +40,9 @@ func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
 		isTextOfDeclaredType := in.Type.Kind == record.String && s.WithoutForeignType(in).Source == declared
 		if s.keepsType(i, declared) || isTextOfDeclaredType {
 			continue
+		}
+		if c := s.misreadTest(i, stored); c != nil {
+			out = append(out, c)
 		}
 		p := d.Precision(declared)
 		if c := s.roundingTest(i, declared, p); c != nil {
@@ -163,6 +167,10 @@ func (w *tableWriter) exactRows(b *record.Batch, v verb, rows []int) []int {
 
 // inexact returns the error for a value that fails the column's test.
 func (c *narrowColumn) inexact(value []byte) error {
+	if c.misread {
+		return advice.Errorf("%.60q may get another meaning in %s; change the column's type, convert the value %s, or %s",
+			advice.Value(value), advice.Plain(c.declared), fit.InTransform, fit.AllowRounding)
+	}
 	if c.numericKey {
 		return advice.Errorf("the text %.60q would become a number in %s, and could replace the row of another key; "+
 			"change the column to a text type, cast the value %s, or %s",
