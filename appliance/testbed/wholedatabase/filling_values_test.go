@@ -7,10 +7,12 @@ import "testing"
 func TestConvertedValuesAreNoDifferences(t *testing.T) {
 	t.Parallel()
 	source := newDatabase(t, "mariadb", `
-		CREATE TABLE t (id char(3) PRIMARY KEY, c char(5), bits bit(8), n binary(4), f text, at bigint, ip text, span time(3));
-		INSERT INTO t VALUES ('k', 'a', 49, '012', '1.50', 20260131103000, '2001:0DB8::1', '10:00:00.5')`)
-	target := newDatabase(t, "postgres",
-		"CREATE TABLE t (id char(3) PRIMARY KEY, c char(5), bits int, n int, f float8, at timestamp, ip inet, span interval)")
+		CREATE TABLE t (id char(3) PRIMARY KEY, c char(5), bits bit(8), n binary(4), f text, at bigint, ip text, span time(3),
+			seen datetime, price decimal(4, 2));
+		INSERT INTO t VALUES ('k', 'a', 49, '012', '1.50', 20260131103000, '2001:0DB8::1', '10:00:00.5', '2020-01-01', 1.5)`)
+	target := newDatabase(t, "postgres", `
+		CREATE TABLE t (id char(3) PRIMARY KEY, c char(5), bits int, n int, f float8, at timestamp, ip inet, span interval,
+			seen text, price char(9))`)
 	const skipped = "not compared, because the target converts them: ip\n"
 	contains(t, seikan(t, t.TempDir(), 0, "copy", source.url, target.url, "--verify"), skipped)
 	target.run("UPDATE t SET c = 'other', bits = 5151, n = 1313, f = 2.75, at = '2001-02-03', ip = NULL")

@@ -6,6 +6,7 @@ import (
 	"math/big"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -46,10 +47,15 @@ func (t *Table) hashConverted(i int, own, other record.Column) {
 	case kind == record.Boolean && other.Type.Kind == record.String:
 		source.hash[i] = integers(own.Type)
 		target.hash[i] = eachText(other, func(text []byte) uint64 { return hashBoolean(bytes.TrimRight(text, " ")) })
-	case paddedType.MatchString(other.Source) && isText(other) && own.Content == "" && own.Numeral == nil:
-		if isText(own) || kind.Integer() {
+	case kind == record.Timestamp && !own.Type.Nanos() && other.Type.Kind == record.String:
+		hash := func(text []byte) uint64 { return hashTime(string(bytes.TrimRight(text, " ")), time.UTC) }
+		print := source.printer(i)
+		source.hash[i] = eachValue(func(col arrow.Array, row int) uint64 { return hash(print(nil, col, row)) })
+		target.hash[i] = eachText(other, hash)
+	case paddedType.MatchString(other.Source) && isText(other) && own.Content == "" && !nested(own.Type):
+		target.hash[i] = eachText(other, hashUnpadded)
+		if isText(own) {
 			source.hash[i] = eachText(own, hashUnpadded)
-			target.hash[i] = eachText(other, hashUnpadded)
 		}
 	case kind == record.Time && strings.HasPrefix(other.Source, "interval"): // they differ in the zeros that end a fraction
 		source.hash[i] = source.numerals(i, 0)
