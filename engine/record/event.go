@@ -66,7 +66,7 @@ type TableAction struct {
 	// Former is, for Join, the name that the table had before in the same schema or database. It may be empty.
 	Former string `json:"former,omitempty"`
 	// Targets identifies targets that are plugin.Clearers. With BeginPass and EndPass, it makes the pass a swap: its rows go to a
-	// staging table, which replaces the target at the end. With Clear, it says that the job has written all rows of the targets.
+	// staging table, which replaces the target at the end.
 	Targets string `json:"targets,omitempty"`
 }
 

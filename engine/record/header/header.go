@@ -179,7 +179,12 @@ func Same(field, column string) bool { return Fold(field) == Fold(column) }
 
 // Fold returns what names have in common if they are the Same.
 func Fold(name string) string {
-	return strings.ToLower(strings.ToUpper(Clean(name)))
+	return foldKey(strings.ReplaceAll(name, "\x00", ""))
+}
+
+// foldKey is Fold for the key of a record, in which a NUL character is deliberate.
+func foldKey(name string) string {
+	return strings.ToLower(strings.ToUpper(strings.Trim(strings.TrimSpace(name), "'")))
 }
 
 // Clean returns a field of a header without NUL characters, and without surrounding spaces and single quotes.
