@@ -55,7 +55,7 @@ func (n *Names) Column(name []byte) int {
 func (n *Names) resolve(name string) int {
 	column := -1
 	if !n.Exact {
-		column = slices.IndexFunc(n.Columns, func(c string) bool { return Same(name, c) })
+		column = slices.IndexFunc(n.Columns, func(c string) bool { return foldKey(name) == foldKey(c) })
 	}
 	if column >= 0 && n.found[column] && !n.Mixed {
 		column = -1
