@@ -168,3 +168,16 @@ func TestACopyFromTopicsNamesNewTablesAndColumns(t *testing.T) {
 	}
 	r.equal(r.follow(r.topics+".skipped", r.target.url+"/skipped"), "skipped")
 }
+
+func TestBothEndsOfATopicWithoutAKeyReportRepeatedRows(t *testing.T) {
+	r := newRelay(t, "repeated", "CREATE TABLE log AS SELECT 1 id; ALTER TABLE log REPLICA IDENTITY FULL", "")
+	publisher := r.publish()
+	applier := r.apply()
+	r.says(applier, "the messages have no key")
+	r.source.exec("INSERT INTO log VALUES (2)")
+	r.equal(applier, "log")
+	publisher.signal(os.Kill)
+	publisher.wait()
+	r.source.exec("INSERT INTO log VALUES (3)")
+	r.says(r.publish(), "some of its inserts may be written twice")
+}

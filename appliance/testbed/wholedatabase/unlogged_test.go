@@ -71,3 +71,30 @@ func TestABinaryEnumIsNoDifferenceAtTheCutover(t *testing.T) {
 		target.expect("INSERT INTO links (id) VALUES (2); SELECT kind, collation(kind) FROM links ORDER BY id", "file binary, page binary")
 	}
 }
+
+func TestOnlyAMirrorDeletesFromTheTargetOfAnUnloggedTable(t *testing.T) {
+	t.Parallel()
+	source := newDatabase(t, "postgres", `CREATE UNLOGGED TABLE keyed (id int PRIMARY KEY, n int); INSERT INTO keyed VALUES (1, 1);
+		CREATE UNLOGGED TABLE fresh AS SELECT 1 id; CREATE UNLOGGED TABLE used AS SELECT 1 id`)
+	target := newDatabase(t, "postgres", "CREATE TABLE keyed (id int PRIMARY KEY, n int); INSERT INTO keyed VALUES (-1, 0), (1, 0)")
+	state := t.TempDir()
+	args := []string{"copy", source.url, target.url, "--follow", "--set", "mirror=false"}
+	follow(t, state, args, syscall.SIGINT, func() { target.run("INSERT INTO used VALUES (-1)") })
+	contains(t, seikan(t, state, 1, append(args, "--cutover")...), "only a mirror or a resync deletes")
+	target.expect("TABLE keyed ORDER BY id; TABLE fresh; TABLE used", "-1 0, 1 1, 1, -1")
+}
+
+func TestReplacingRowsSparesInheritingTables(t *testing.T) {
+	t.Parallel()
+	source := newDatabase(t, "postgres", `CREATE UNLOGGED TABLE parent AS SELECT 1 id; CREATE UNLOGGED TABLE parts AS SELECT 2 id;
+		CREATE TABLE keyed (id int PRIMARY KEY)`)
+	target := newDatabase(t, "postgres", `CREATE TABLE parent (id int); CREATE TABLE keyed (id int PRIMARY KEY);
+		CREATE TABLE child () INHERITS (parent, keyed); INSERT INTO keyed VALUES (0);
+		CREATE TABLE parts (id int) PARTITION BY RANGE (id); CREATE TABLE rest PARTITION OF parts DEFAULT;
+		INSERT INTO parent VALUES (0); INSERT INTO child VALUES (-1); INSERT INTO parts VALUES (0)`)
+	follow(t, t.TempDir(), []string{"copy", source.url, target.url, "--follow", "--yes"}, syscall.SIGINT, func() {
+		source.run("ALTER TABLE parent REPLICA IDENTITY FULL, SET LOGGED; ALTER TABLE parts REPLICA IDENTITY FULL, SET LOGGED")
+		target.arrives("TABLE ONLY keyed; TABLE ONLY parent; TABLE parts", "1, 2")
+	})
+	target.expect("TABLE child", "-1")
+}

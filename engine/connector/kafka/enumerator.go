@@ -108,6 +108,7 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 			return out, advice.Errorf("table %s: %w", advice.Table(t.schema.Table()), err)
 		}
 		e.keepColumns(t)
+		e.reportKeyless(t)
 		for _, p := range found {
 			split, err := e.split(t, p)
 			if err != nil {

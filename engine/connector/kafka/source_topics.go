@@ -139,6 +139,16 @@ func (e *enumerator) keepColumns(t *table) {
 	}
 }
 
+// reportKeyless reports a table whose repeated messages no target can recognize.
+func (e *enumerator) reportKeyless(t *table) {
+	if t.inferred == nil || t.inferred.PrimaryKey != nil {
+		return
+	}
+	e.task.ReportFor(t.schema.Table(), report.Difference{Code: report.ReadIncomplete,
+		Cause:  "the messages have no key, so rows that the publisher has repeated after a crash may be written twice",
+		Remedy: "compare the target with the original table, or give that a key and publish it to a new topic"})
+}
+
 // reportUnread reports the topics of a selection that have messages and no table.
 func (e *enumerator) reportUnread(ctx context.Context, selection *table) error {
 	topics, err := selection.find(ctx, e.admin, true)

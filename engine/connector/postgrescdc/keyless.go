@@ -27,7 +27,7 @@ const (
 
 var obstacleTexts = map[obstacle]string{
 	noIdentity:  "it has no usable replica identity; to follow it, give it a primary key or REPLICA IDENTITY FULL",
-	notLogged:   "it is unlogged, or has an unlogged or foreign partition; to follow it, use ALTER TABLE … SET LOGGED",
+	notLogged:   cdc.UnloggedTable,
 	noGenerated: "the log lacks its generated columns; to follow it, give it a primary key without them",
 }
 

@@ -3,22 +3,24 @@ package cdc
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"seikan/engine/plugin"
+	"seikan/engine/record"
 )
 
 // Without a ledger, a target that appends may have rows beyond the checkpoint from which a reader continues. Two notes tell
 // whether the previous reader of the log has stopped exactly there. If not, the inserts that the log had when this reader began
-// are in doubt, and their tables are swapped.
+// are in doubt, and their tables are swapped or reported.
 
 // doubt is what a reader knows about that.
 type doubt struct {
 	noted   bool   // the reader has noted its beginning
 	until   Offset // the end of the inserts in doubt; "" if there are none
 	passed  bool   // a checkpoint lies beyond until
-	split   string // of the newest inserts into owned targets; "" once a checkpoint has them
+	split   string // of the newest inserts into targets that append; "" once a checkpoint has them
 	through int64  // their position
 }
 
@@ -28,10 +30,17 @@ func stoppedNote(task plugin.Task) string { return fmt.Sprint("log stopped ", ta
 
 func readerID(task plugin.Task) string { return fmt.Sprint(task.RunID, " ", task.Attempt) }
 
+// appends is source.appends for the name of a table.
+func (r *reader) appends(table string) bool {
+	t := r.source.planned[table]
+	return t != nil && r.records == nil && r.source.appends(r.task, t)
+}
+
 // findDoubt is called before each section.
 func (r *reader) findDoubt(ctx context.Context, sec *section) error {
 	task := r.task
-	if r.doubt.noted || sec.Brief || len(sec.Owned) == 0 || task.ExactlyOnce || task.Notes == nil {
+	appends := slices.ContainsFunc(sec.Tables, func(t *record.Schema) bool { return r.appends(t.Table()) })
+	if r.doubt.noted || sec.Brief || !appends || task.ExactlyOnce || task.Notes == nil {
 		return nil
 	}
 	began, err := task.Notes.Get(ctx, beganNote(task))
@@ -58,8 +67,13 @@ func (f *follower) inDoubt() bool {
 	return until != "" && !f.reader.source.db.Reached(f.at.Offset, until)
 }
 
-// noteDoubt puts a table out of sync for an insert that is in doubt, if a swap can follow.
+// noteDoubt puts a table out of sync for an insert that is in doubt, if a swap can follow. Otherwise, it reports the table.
 func (f *follower) noteDoubt(table string) {
+	if !f.section.owns(table) && f.reader.appends(table) {
+		repeated := repeatedRows(table)
+		repeated.Cause = "the table has no key, and the job was interrupted: some of its inserts may be written twice"
+		f.reader.task.Report(repeated)
+	}
 	if f.section.owns(table) && f.section.States[table].Differs == "" {
 		f.noteIncident(incident{Table: table, Stale: true, What: repeatedInserts})
 	}

@@ -119,7 +119,7 @@ func (r *reader) poll(ctx context.Context) (record.Event, error) {
 		return e, err
 	}
 	e.Batch.FromLog = true
-	if b := e.Batch; b.Rows() > 0 && r.follower.section.owns(b.Schema.Table()) {
+	if b := e.Batch; b.Rows() > 0 && r.appends(b.Schema.Table()) {
 		r.doubt.split, r.doubt.through = b.Split, b.Ordinal(b.Rows()-1)
 	}
 	if e.Batch.To.Done {

@@ -126,6 +126,7 @@ func (e *enumerator) reviewKeyless(next *section) {
 			continue
 		}
 		after := before.reviewed(why, e.isMatched(next, t) || e.owns(name), e.source.mirror)
+		after.Merge = after.Reload != "" && before.merges(e.isMatched(next, t), e.source.mirror)
 		if after == before {
 			continue
 		}
@@ -228,6 +229,8 @@ func (e *enumerator) beginReloads(ctx context.Context, next *section) (tables []
 		case !readsAlike(e.source.planned[name], now):
 			e.outdated = true
 			return nil, nil
+		case next.States[name].Merge && !e.canMerge(ctx, next, e.source.planned[name]):
+			e.applyIncident(next, next, incident{Table: name, Differs: true, What: occupiedTarget}, false)
 		default:
 			tables = append(tables, name)
 		}
@@ -238,7 +241,9 @@ func (e *enumerator) beginReloads(ctx context.Context, next *section) (tables []
 			next.keep(t)
 			next.Tables = withTable(next.Tables, planned)
 		}
-		if err := e.beginReload(ctx, next, name); err != nil {
+		if next.States[name].Merge {
+			e.beginMerge(next, name)
+		} else if err := e.beginReload(ctx, next, name); err != nil {
 			return nil, err
 		}
 	}

@@ -35,6 +35,8 @@ type tableState struct {
 	Reload    string `json:"reload,omitempty"`    // why the target is about to be swapped, or emptied and filled again
 	Deferred  string `json:"deferred,omitempty"`  // why the table is only copied when the source finishes
 	Unaligned bool   `json:"unaligned,omitempty"` // the place of one of its snapshots in the log was not known
+	Merge     bool   `json:"merge,omitempty"`     // the reload deletes nothing, see merge.go
+	Merged    bool   `json:"merged,omitempty"`    // the target of a deferred table has the rows of a merge
 }
 
 // problem returns why the table has failed or is out of sync, or "".
@@ -124,6 +126,8 @@ func (s tableState) after(in incident, r rules, pass int) tableState {
 	next.Deferred = s.Deferred
 	next.Unaligned = s.Unaligned
 	next.Reload = s.Reload
+	next.Merge = s.Merge
+	next.Merged = s.Merged
 	if next.Pass != s.Pass {
 		next.Swap = ""
 	}

@@ -94,7 +94,11 @@ func (w *tableWriter) evolveAgain(ctx context.Context, change *record.SchemaChan
 			return advice.Errorf("%w; change the table yourself: %w", refused, err)
 		}
 		w.task.Log.Warn("the rows of the target do not fit its new definition, so they are deleted before the table is copied again", "table", w.s.table(), "reason", refused)
-		if _, err := w.deleteRows(ctx, w.s, "DELETE FROM "+w.d.Table(w.s.Path)); err != nil {
+		name, err := w.only(ctx, w.s)
+		if err != nil {
+			return errors.Join(refused, err)
+		}
+		if _, err := w.deleteRows(ctx, w.s, "DELETE FROM "+name); err != nil {
 			return errors.Join(refused, err)
 		}
 		return w.evolve(ctx, change, after, sharers)

@@ -218,7 +218,11 @@ func (w *tableWriter) act(ctx context.Context, a record.TableAction) error {
 				return err
 			}
 		}
-		_, err := w.deleteRows(ctx, s, "DELETE FROM "+w.d.Table(s.Path))
+		name, err := w.only(ctx, s)
+		if err != nil {
+			return err
+		}
+		_, err = w.deleteRows(ctx, s, "DELETE FROM "+name)
 		return err
 	}
 	if err := w.forgetKeys(); err != nil {

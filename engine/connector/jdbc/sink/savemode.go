@@ -113,7 +113,8 @@ func (s *sink) requireKey(ctx context.Context, conn *sql.Conn) error {
 	if emptied, err := s.emptyIfIncomplete(ctx, conn); emptied || err != nil {
 		return err
 	}
-	return retry.Permanent(advice.Errorf("table %s has rows, and no key by which the new ones could replace them; empty it, or %s",
+	return retry.Permanent(advice.Errorf("table %s has rows, and no key by which the new ones could replace them; empty it, or %s. "+
+		"Either loses the rows that the source no longer has, such as expired messages",
 		advice.Plain(s.Path), advice.Do(advice.Replace, "replace its rows (seikan copy --replace, or data_save_mode = DROP_DATA)")))
 }
 

@@ -15,15 +15,20 @@ import (
 
 // staleRows are the rows of a target whose keys a pass has not written.
 type staleRows struct {
+	only       string // see tableWriter.only
 	w          *tableWriter
 	s, keys    *sink
 	references []dialect.ForeignKey // whose parent is the target
 }
 
 func (w *tableWriter) staleRows(ctx context.Context, s, keys *sink) (staleRows, error) {
+	only, err := w.only(ctx, s)
+	if err != nil {
+		return staleRows{}, err
+	}
 	all, err := foreignKeys(ctx, w.conn, []*sink{s})
 	references := slices.DeleteFunc(all, func(k dialect.ForeignKey) bool { return k.To == dialect.Outside })
-	return staleRows{w: w, s: s, keys: keys, references: references}, err
+	return staleRows{only: only, w: w, s: s, keys: keys, references: references}, err
 }
 
 // prune deletes all stale rows of a table. It fails if that would change rows of another table, unless the job follows all
@@ -110,7 +115,7 @@ func (r staleRows) keep(ctx context.Context) error {
 // from returns the FROM and WHERE clauses that select the rows.
 func (r staleRows) from() string {
 	keys := r.w.d.Table(r.keys.Path)
-	return " FROM " + r.w.d.Table(r.s.Path) + " WHERE NOT " + r.matches(keys, "seikan_keys", r.keys.Columns, r.keys.Columns)
+	return " FROM " + r.only + " WHERE NOT " + r.matches(keys, "seikan_keys", r.keys.Columns, r.keys.Columns)
 }
 
 // matches returns the condition that a row of other has the values of some own columns in its columns.

@@ -164,8 +164,12 @@ func (w *tableWriter) endSwap(ctx context.Context, pass int) error {
 	if err != nil {
 		return err
 	}
+	name, err := w.only(ctx, w.s)
+	if err != nil {
+		return err
+	}
 	replace := func(ctx context.Context) error {
-		err := dialect.ExecAll(ctx, w.conn, w.d, "DELETE FROM "+w.d.Table(w.s.Path), move[0]) // the second one drops
+		err := dialect.ExecAll(ctx, w.conn, w.d, "DELETE FROM "+name, move[0]) // the second one drops
 		failpoint.Point("switch.before")
 		return err
 	}
@@ -174,4 +178,13 @@ func (w *tableWriter) endSwap(ctx context.Context, pass int) error {
 	}
 	failpoint.Point("switch.after")
 	return w.task.Notes.Set(ctx, w.swapNote(), "")
+}
+
+// only names a table for a statement that affects its partitions, but not the tables that inherit from it by now.
+func (w *tableWriter) only(ctx context.Context, s *sink) (string, error) {
+	info, err := w.d.Describe(ctx, w.conn, s.Path)
+	if info != nil && info.Parent {
+		return "ONLY " + w.d.Table(s.Path), err
+	}
+	return w.d.Table(s.Path), err
 }
