@@ -85,7 +85,7 @@ func (u *unit) steps() (out []*step) {
 		keyConflict := before.step == current && (inOtherTable || inLaterBatch)
 		fits := current != nil && !current.move && (!separatesDeletes || deletes == current.deletes)
 		cascades := b.Note(r.from).Cascades
-		mayShareStep := cascades == nil || (deletes && current.deletes)
+		mayShareStep := cascades == nil || (fits && deletes && current.deletes)
 		fits = fits && slices.Equal(cascades, current.cascades) && mayShareStep
 		if !fits || move || keyConflict || oneByOne {
 			current = &step{deletes: deletes, move: move, cascades: cascades}
