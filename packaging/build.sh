@@ -21,7 +21,7 @@ GOFLAGS="-buildvcs=false $(grep '^.\?-' packaging/goflags | paste -s -d ' ')"
 export GOFLAGS CGO_CFLAGS=-Os
 nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.2
 : "${VERSION:?}" "${COMMIT:?}" "${MAINTAINER:=Seikan developers <seikan@seikan.invalid>}"
-: "${GZIP_LEVEL:=8}" # the lowest level at which nfpm keeps an rpm within 45 MiB
+: "${GZIP_LEVEL:=8}" # level 9 takes three times as long, and saves half a percent
 export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 binary=$dist/seikan-linux-$arch name=seikan-$VERSION-linux-$arch stage=build/stage/$what-$VERSION-$arch
 mkdir -p "$dist"
