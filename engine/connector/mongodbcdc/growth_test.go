@@ -87,7 +87,7 @@ db.a.update_one({"_id": 10001}, {"$set": {"n": 19.5}}); db.a.update_one({"_id": 
 
 func (s *site) aNULNamesItsDocument() {
 	s.py.Run(`db.a.insert_many([{"_id": 1, "v": "x", "sub": []}, {"_id": 2, "v": "a\0b"}, {"_id": 3, "sub": ["a\0b"]}])`)
-	s.Fails(`key _id = "?[23].*env.dirty.max-count`, s.Run("copy", s.from, s.to))
+	s.Fails(`key _id = "?[23].*remove_nul_characters=true`, s.Run("copy", s.from, s.to))
 	s.Must(s.Run("copy", s.from, s.to, "--set", "env.dirty.max-count=2"))
 	s.Says(`row rejected.*key _id = 2,`)
 	s.Says(`row rejected.*key _id = 3,`)
