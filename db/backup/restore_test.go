@@ -162,7 +162,8 @@ func TestEveryFlippedOrMissingByteIsDetected(t *testing.T) {
 					if target == i.Name {
 						bad2.Size = int64(len(bad))
 					}
-					if err := restore(t.Context(), s, bad2, key, io.Discard); err == nil || (!errors.Is(err, ErrDamaged) && !errors.Is(err, ErrNewer) && !errors.Is(err, ErrKey)) {
+					if err := restore(t.Context(), s, bad2, key, io.Discard); err == nil ||
+						(!errors.Is(err, ErrDamaged) && !errors.Is(err, ErrNewer) && !errors.Is(err, ErrKey)) {
 						t.Fatalf("%s of %s: %v", what, target, err)
 					}
 				}

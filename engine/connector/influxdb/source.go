@@ -158,7 +158,8 @@ func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 		}
 		return s.client.query(ctx, query, func(part series) error {
 			began = true
-			if err := cmp.Or(s.checkColumns(part, out.Task), rows.add(part)); err != nil || (rows.count < out.Task.MaxRows()-chunkRows && rows.bytes < plugin.BatchBytes) {
+			if err := cmp.Or(s.checkColumns(part, out.Task), rows.add(part)); err != nil ||
+				(rows.count < out.Task.MaxRows()-chunkRows && rows.bytes < plugin.BatchBytes) {
 				return retry.Permanent(err)
 			}
 			return emit()

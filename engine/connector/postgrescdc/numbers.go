@@ -57,7 +57,8 @@ func (d definition) numberByOrder(sent []relationColumn, e *entry) (numbers []in
 			if name != c.is.Name {
 				continue
 			}
-		case len(sent)-i <= ahead, name != c.was && slices.ContainsFunc(later, func(l candidate) bool { return l.was == name || (l.is != nil && l.is.Name == name) }):
+		case len(sent)-i <= ahead,
+			name != c.was && slices.ContainsFunc(later, func(l candidate) bool { return l.was == name || (l.is != nil && l.is.Name == name) }):
 			skipped = skipped || c.was == ""
 			continue
 		case name != c.was && c.oid != 0 && c.oid != sent[i].oid && len(later) >= len(sent)-i: // neither its name nor its type

@@ -73,7 +73,8 @@ func usualRow(keys []usualKey, data []byte, i, end int, g *delimited.Grid) int {
 		}
 		if !usual {
 			var err error
-			if g.Cells[cell], i, err = scanCell(data[:end], from); err != nil || (data[from] == '{' && data[textvalue.SkipSpace(data, from+1)+1] == '$') { // see extended
+			g.Cells[cell], i, err = scanCell(data[:end], from)
+			if err != nil || (data[from] == '{' && data[textvalue.SkipSpace(data, from+1)+1] == '$') { // see extended
 				return 0
 			}
 		}

@@ -228,7 +228,8 @@ func (d family) Retype(table string, was, c record.Column, typ string) string {
 		value += "::text"
 	}
 	steps := []string{fmt.Sprintf("%s TYPE %s USING %s::%s", column, typ, value, typ)}
-	if was.Default != nil || (value != d.Quote(c.Name) && (was.Type.Kind != c.Type.Kind || !assignable(was.Source, typ))) { // an expression as the default has no cast either
+	// An expression as the default has no cast either.
+	if was.Default != nil || (value != d.Quote(c.Name) && (was.Type.Kind != c.Type.Kind || !assignable(was.Source, typ))) {
 		steps = []string{column + " DROP DEFAULT", steps[0]}
 		if value, ok := dialect.DefaultValue(c, typ); ok && c.Default != nil {
 			steps = append(steps, column+" SET DEFAULT "+d.Constant(value, typ))
