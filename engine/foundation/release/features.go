@@ -6,6 +6,18 @@ type Feature string
 // In reports whether a release has the feature. "" has none.
 func (f Feature) In(release string) bool { return Includes(release, string(f)) }
 
+// The features of 0.5.0.
+const (
+	// TargetRecords keeps a record of cutovers and loads in SQL targets.
+	TargetRecords Feature = "0.5.0"
+	// SurveyedTargets matches existing tables as their database folds names, and empties linked tables before a mirror replaces them.
+	SurveyedTargets Feature = "0.5.0"
+	// QueryTableNames names the rows of a query after the table that it reads.
+	QueryTableNames Feature = "0.5.0"
+	// OwnedSwaps swaps a table automatically only if the job owns all of its rows and columns.
+	OwnedSwaps Feature = "0.5.0"
+)
+
 // The features of 0.4.0.
 const (
 	// Swaps lets a mirror load a table into a staging target, and gives new search mirrors an alias for that.
