@@ -28,6 +28,8 @@ var submitParams = []Param{
 	{"jobId", "The job's ID, a whole number from 1. Without it the job gets a new one."},
 	{"jobName", "Default: `job.name` of `env`, else `SeaTunnel_Job`."},
 	{"isStartWithSavePoint", "`true` restores job `jobId` from its newest checkpoint or savepoint."},
+	{"restoreSourceJobId", "Restores this job under its own ID, from its newest checkpoint or savepoint. An unknown job is an error."},
+	{"restoreMode", "`SAVEPOINT` and `CHECKPOINT` both restore `restoreSourceJobId`, or else `jobId`. `NONE` disables `restoreSourceJobId`."},
 	{fromCheckpoint, "With `isStartWithSavePoint=true`: the number of the checkpoint to restore instead of the newest."},
 	{noRepeat, "With `isStartWithSavePoint=true`: `true` rejects the request if rows would be written a second time."},
 }

@@ -28,6 +28,8 @@ type clusterRun struct {
 	place clusterTarget
 	async bool // do not wait for the end
 	keep  bool // the job keeps running when the client is stopped
+	// startsUnknown starts a job from the beginning if the job to restore is unknown.
+	startsUnknown bool
 }
 
 // runOnCluster submits a job, waits for its end and returns the exit code. Without an async wait
@@ -93,7 +95,7 @@ func (r *clusterRun) submitted(ctx context.Context, t *terminal, log *slog.Logge
 			fmt.Fprintln(t.err, line)
 		}
 		switch {
-		case errors.As(err, &missing) && missing.code == exitNotFound && r.compat: // as SeaTunnel does
+		case errors.As(err, &missing) && missing.code == exitNotFound && r.startsUnknown: // as SeaTunnel does
 			log.Warn(fmt.Sprintf("job %s not found: it starts from the beginning under this id", r.restore))
 		case err != nil:
 			return c, cfg, j, err

@@ -24,20 +24,27 @@ func compat(ctx context.Context, t *terminal, argv []string) int {
 		return compatUsageExit(t, err)
 	}
 	for _, w := range a.unknown {
-		if a.has("cancel-job") {
-			return compatUsageExit(t, fmt.Errorf("unknown option: %s%s", w, hint(w)))
+		if err := a.checkIgnorable(w); err != nil {
+			return compatUsageExit(t, err)
 		}
 		fmt.Fprintf(t.err, "warning: unknown option %s ignored%s\n", w, hint(w))
 	}
 	if a.old != "" {
 		fmt.Fprintf(t.err, "warning: %s is deprecated; use -m or --master\n", a.old)
 	}
-	if (a.has("check") || a.has("encrypt") || a.has("decrypt")) && !a.has("config") {
+	if err := a.checkLaterFlags(); err != nil {
+		return compatUsageExit(t, err)
+	}
+	if (a.has("dry-run") || a.has("check") || a.has("encrypt") || a.has("decrypt")) && !a.has("config") {
 		return compatUsageExit(t, errNoConfig)
 	}
 	switch {
-	case a.has("check"):
-		if err := checkFile(ctx, t, a.last("config"), checkOptions{variables: a.values["variable"], lenient: true}); err != nil {
+	case a.has("dry-run") || a.has("check"):
+		options, err := a.checkOptions()
+		if err != nil {
+			return compatUsageExit(t, err)
+		}
+		if err := checkFile(ctx, t, a.last("config"), options); err != nil {
 			return exitFailed
 		}
 		return exitOK
@@ -50,7 +57,7 @@ func compat(ctx context.Context, t *terminal, argv []string) int {
 	if mode != "" && mode != "local" && mode != "cluster" {
 		return compatUsageExit(t, fmt.Errorf("-m %s: expected local or cluster", mode))
 	}
-	for _, flag := range []string{"set-job-id", "restore", "job-id", "metrics", "savepoint", "cancel-job"} {
+	for _, flag := range []string{"set-job-id", "restore", "restore-job", "job-id", "metrics", "savepoint", "cancel-job"} {
 		for _, id := range a.values[flag] {
 			if err := checkID(id); err != nil {
 				return compatUsageExit(t, fmt.Errorf("--%s: %w", flag, err))
@@ -115,8 +122,13 @@ func compatSubmit(ctx context.Context, t *terminal, a compatArgs, local bool) in
 	}
 	r := runRequest{file: a.last("config"), variables: a.values["variable"], name: a.last("name"),
 		id: a.last("set-job-id"), restore: a.last("restore"), noRepeat: a.has("no-repeat"), compat: true}
+	if a.has("restore-job") {
+		r.restore = a.last("restore-job")
+	}
 	if !local {
-		_, _, code := runOnCluster(ctx, t, clusterRun{runRequest: r, place: a.place(), async: a.has("async"), keep: a.has("close-job")})
+		run := clusterRun{runRequest: r, place: a.place(), async: a.has("async"), keep: a.has("close-job")}
+		run.startsUnknown = !a.has("restore-job")
+		_, _, code := runOnCluster(ctx, t, run)
 		return t.compatCode(code)
 	}
 	if a.has("async") {

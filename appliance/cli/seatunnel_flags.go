@@ -16,12 +16,13 @@ type compatFlag struct {
 
 var compatFlags = []compatFlag{
 	{[]string{"--async"}, "", "Run the job asynchronously, when the job is submitted, the client will exit (default: false)"},
-	{[]string{"-can", "--cancel-job"}, "id…", "Cancel job by JobId"},
+	{[]string{"-can", "--cancel", "--force-cancel", "--force-cancel-job", "--cancel-job"}, "id…", "Cancel job by JobId"},
 	{[]string{"--check"}, "", "Whether check config (default: false)"},
 	{[]string{"-cj", "--close-job"}, "", "Close client the task will also be closed (default: true)"},
 	{[]string{"-cn", "--cluster"}, "name", "The name of cluster"},
 	{[]string{"-c", "--config"}, "file", "Config file"},
 	{[]string{"--decrypt"}, "", "Decrypt config file, When both --decrypt and --encrypt are specified, only --encrypt will take effect (default: false)"},
+	{[]string{"-d", "--dry-run"}, "mode", "Check the job and write nothing, support [static, connect, sample]"},
 	{[]string{"-m", "--master", "-e", "--deploy-mode"}, "mode", "SeaTunnel job submit master, support [local, cluster] (default: cluster)"},
 	{[]string{"--encrypt"}, "", "Encrypt config file, when both --decrypt and --encrypt are specified, only --encrypt will take effect (default: false)"},
 	{[]string{"--get_running_job_metrics"}, "", "Gets metrics for running jobs (default: false)"},
@@ -32,7 +33,9 @@ var compatFlags = []compatFlag{
 	{[]string{"-n", "--name"}, "name", "SeaTunnel job name (default: SeaTunnel)"},
 	{[]string{"--no-repeat"}, "", "With -r: do not restore the job if rows would be written a second time (default: false)"},
 	{[]string{"-r", "--restore"}, "id", "restore with savepoint by jobId"},
-	{[]string{"-s", "--savepoint"}, "id", "savepoint job by jobId"},
+	{[]string{"--restore-with-checkpoint", "--restore-job"}, "id", "As -r, but fail if the job is unknown"},
+	{[]string{"--sample-limit"}, "rows", "With --dry-run sample: the number of rows to read (default: 10)"},
+	{[]string{"-s", "--savepoint-job", "--savepoint"}, "id", "savepoint job by jobId"},
 	{[]string{"--set-job-id"}, "id", "Set custom job id for job"},
 	{[]string{"-i", "--variable"}, "k=v", "Variable substitution, such as -i city=beijing, or -i date=20190318. We use ',' as separator, when inside \"\", ',' are treated as normal characters instead of delimiters. (default: [])"},
 }
@@ -73,6 +76,13 @@ func parseCompat(argv []string) (compatArgs, error) {
 			continue
 		}
 		f := findCompat(word)
+		hasValue := i+1 < len(argv) && !strings.HasPrefix(straightDashes(argv[i+1]), "-")
+		switch {
+		case word == "-d" && !hasValue: // the flag of seatunnel-cluster.sh, which has never had an effect here
+			f = nil
+		case word == "-f" && hasValue && checkID(argv[i+1]) == nil:
+			f = findCompat("--force-cancel")
+		}
 		if f == nil && strings.HasPrefix(word, "-") {
 			if name, v, ok := strings.Cut(word, "="); ok {
 				f = findCompat(name)

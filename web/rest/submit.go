@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,9 +27,25 @@ const (
 	noRepeatParameter = "noRepeat"
 )
 
+// submission is what the parameters of a submit ask for.
+type submission struct {
+	submit.Request
+	mustExist bool // restoring an unknown job is an error, instead of starting the job
+}
+
 // readParams reads the parameters of a submit, wherever they stand.
-func readParams(get func(key string) string) (submit.Request, error) {
-	r := submit.Request{Name: get("jobName"), Restore: isTrue(get("isStartWithSavePoint")), NoRepeat: isTrue(get(noRepeatParameter))}
+func readParams(get func(key string) string) (r submission, _ error) {
+	if mode := get("dryRun"); mode != "" && !strings.EqualFold(mode, "false") {
+		return r, bad("dryRun is not supported; check the job file with seatunnel.sh --dry-run static")
+	}
+	restored, err := restoreSource(get)
+	if err != nil {
+		return r, err
+	}
+	r.Name = get("jobName")
+	r.mustExist = restored != ""
+	r.Restore = r.mustExist || isTrue(get("isStartWithSavePoint"))
+	r.NoRepeat = isTrue(get(noRepeatParameter))
 	if r.NoRepeat && !r.Restore {
 		return r, bad("%s requires isStartWithSavePoint=true and a jobId", noRepeatParameter)
 	}
@@ -42,7 +59,7 @@ func readParams(get func(key string) string) (submit.Request, error) {
 		}
 		r.From = n
 	}
-	id := get("jobId")
+	id := cmp.Or(restored, get("jobId"))
 	if id == "" {
 		if r.Restore {
 			return r, bad("Please provide jobId when start with save point.")
@@ -55,6 +72,24 @@ func readParams(get func(key string) string) (submit.Request, error) {
 	}
 	r.ID = strconv.FormatInt(n, 10)
 	return r, err
+}
+
+// restoreSource returns the ID of the job that the parameters of SeaTunnel 3.0 ask to restore, or "".
+func restoreSource(get func(key string) string) (string, error) {
+	mode := strings.ToUpper(get("restoreMode"))
+	source := get("restoreSourceJobId")
+	id := get("jobId")
+	switch {
+	case mode == "NONE", mode == "" && source == "":
+		return "", nil
+	case mode != "" && mode != "SAVEPOINT" && mode != "CHECKPOINT":
+		return "", bad("restoreMode %q: expected SAVEPOINT, CHECKPOINT or NONE", clip(mode))
+	case source == "" && id == "":
+		return "", bad("restoreMode requires restoreSourceJobId")
+	case source != "" && id != "" && source != id:
+		return "", bad("job %s keeps its ID when it is restored; omit jobId", clip(source))
+	}
+	return cmp.Or(source, id), nil
 }
 
 // SubmitJob runs the job in the body: JSON, or, if format or the content type says so, HOCON or
@@ -147,9 +182,9 @@ func formatOf(query, contentType string) (Format, error) {
 }
 
 // submit checks a job, hands it in and waits until it is planned.
-func (a *API) submit(ctx context.Context, text []byte, format Format, r submit.Request) (submitted, error) {
+func (a *API) submit(ctx context.Context, text []byte, format Format, r submission) (submitted, error) {
 	r.Text, r.Format = string(text), string(format)
-	j, err := submit.Parse(r)
+	j, err := submit.Parse(r.Request)
 	if err != nil {
 		return submitted{}, invalid(err, format)
 	}
@@ -193,9 +228,11 @@ func deref(s *submitted) submitted {
 
 // taken judges an id that may be in use: a job that has not ended is answered as it is, one that
 // has ended can only be restored.
-func (a *API) taken(ctx context.Context, r submit.Request) (*submitted, error) {
+func (a *API) taken(ctx context.Context, r submission) (*submitted, error) {
 	j, err := a.b.Jobs().Job(ctx, r.ID)
 	switch {
+	case errors.Is(err, state.ErrNotFound) && r.mustExist:
+		return nil, bad("job %s not found; to start from the beginning, omit restoreMode and restoreSourceJobId", r.ID)
 	case errors.Is(err, state.ErrNotFound):
 		return nil, nil
 	case err != nil:
