@@ -58,6 +58,23 @@ func (n Notes) Claim(ctx context.Context, key, text string) (bool, error) {
 	return holder == text, err
 }
 
+// InheritedNotes are the Notes of a run, together with those of the other runs of the same job.
+type InheritedNotes struct {
+	Notes
+	Name, File string // see Jobs.Identity
+}
+
+// Get returns the text that was last set for a key, or "".
+func (n InheritedNotes) Get(ctx context.Context, key string) (string, error) {
+	same, arg := sameJobCondition(n.Name, n.File)
+	texts, err := list(ctx, n.jobs, (*row).text, `SELECT table_name FROM save_mode WHERE sink = ?
+		AND job_id IN (SELECT id FROM job WHERE id = ? OR `+same+") ORDER BY done_ms DESC LIMIT 1", notePrefix+key, n.jobID, arg)
+	if err != nil || len(texts) == 0 {
+		return "", err
+	}
+	return texts[0], nil
+}
+
 // ForgetSaveMode undoes MarkSaveMode, so that a restore prepares the table again.
 func (j *Jobs) ForgetSaveMode(ctx context.Context, jobID, sink, table string) error {
 	return j.do(ctx, "forget save mode of job "+jobID, func() ([]db.Statement, error) {

@@ -25,11 +25,7 @@ func (j *Jobs) Identity(ctx context.Context, job Job) (name, file string, err er
 // SameJob lists the jobs with a name, without their texts, the last one to start first. If name is empty, it lists those
 // without a name that were started from a file.
 func (j *Jobs) SameJob(ctx context.Context, name, file string, limit int) ([]Job, error) {
-	where, arg := "name = ?", name
-	if name == "" {
-		where = "id IN (SELECT job_id FROM event WHERE kind = '" + FileKind + "' AND message = ?)"
-		arg = file
-	}
+	where, arg := sameJobCondition(name, file)
 	rows, err := j.query(ctx, "SELECT "+jobColumns+" FROM job WHERE "+where+" ORDER BY submit_ms DESC, id DESC LIMIT ?", arg, int64(max(limit, 1)))
 	if err != nil {
 		return nil, fmt.Errorf("list the runs of %s: %w", name+file, err)
@@ -39,6 +35,14 @@ func (j *Jobs) SameJob(ctx context.Context, name, file string, limit int) ([]Job
 		out = append(out, scanJob(r))
 	}
 	return out, nil
+}
+
+// sameJobCondition returns the condition on the table job for the runs of a job, and its argument.
+func sameJobCondition(name, file string) (where, arg string) {
+	if name == "" {
+		return "id IN (SELECT job_id FROM event WHERE kind = '" + FileKind + "' AND message = ?)", file
+	}
+	return "name = ?", name
 }
 
 // WrittenAlike returns the IDs of the jobs that have a name, or a value with a conf.Node.Template, the last one to start first.

@@ -42,6 +42,9 @@ type EarlierRuns struct {
 	Saved func(ctx context.Context, pipeline int) (*State, error)
 	// AcceptedSchemas returns what earlier runs of a batch job have written, for a pipeline. It is nil unless the plan is for a run.
 	AcceptedSchemas func(ctx context.Context, pipeline int) (AcceptedSchemas, error)
+	// JobNotes are the notes of the run. Get returns what any run of the same job has last set. JobNotes is nil
+	// while a file is only checked.
+	JobNotes Notes
 }
 
 // UploadPrefix begins the paths of Services.ReadUpload.

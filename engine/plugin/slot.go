@@ -29,3 +29,6 @@ type SlotState struct {
 	Publication      string
 	DropsPublication bool
 }
+
+// GeneratedSlotPrefix begins the names that Seikan gives to the replication slots of the jobs that it generates.
+const GeneratedSlotPrefix = "seikan_copy_"

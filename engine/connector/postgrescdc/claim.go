@@ -11,7 +11,8 @@ import (
 	"seikan/engine/plugin"
 )
 
-// A slot has no comment, so the comment of the publication says which job has created it: one line for each slot.
+// A slot has no comment, so the comment of the publication says which job has created it: one line for each slot. A job
+// that cannot write this comment keeps a note in its state instead.
 
 // applicationName is the name of the job's sessions, and the beginning of its line.
 func (db *database) applicationName() string { return jobMark + db.job }
@@ -39,6 +40,7 @@ func parseClaim(line string) (c claim) {
 
 // identify determines which earlier jobs are the same as this one, and whether it continues from a checkpoint.
 func (db *database) identify(ctx context.Context, job plugin.Job) error {
+	db.notes = job.JobNotes
 	if job.Saved != nil {
 		state, err := job.Saved(ctx, job.Pipeline)
 		db.resumes = state != nil
@@ -92,6 +94,7 @@ type slotState struct {
 	owner     claim
 	others    []string // see database.owner
 	markable  bool     // the job can write its claim
+	foreign   bool     // it exists, and nothing shows that Seikan has created it
 }
 
 func (db *database) slotState(ctx context.Context, conn *sql.Conn) (s slotState, err error) {
@@ -105,7 +108,36 @@ func (db *database) slotState(ctx context.Context, conn *sql.Conn) (s slotState,
 	}
 	s.markable, err = db.ownsPublication(ctx, conn)
 	s.markable = s.markable && db.publication.own
+	s.foreign = s.exists && s.owner.job == "" && !strings.HasPrefix(db.slot, plugin.GeneratedSlotPrefix)
+	if err != nil || !s.foreign || s.markable || db.notes == nil {
+		return s, err
+	}
+	note, err := db.notes.Get(ctx, db.noteKey())
+	s.foreign = note != slotCreated
 	return s, err
+}
+
+// The texts of the note about a slot.
+const (
+	slotCreated = "created"
+	slotDropped = "dropped"
+)
+
+func (db *database) noteKey() string {
+	return fmt.Sprintf("replication slot %s of %s on %s", db.slot, db.conn.Target.Database, db.server())
+}
+
+func (db *database) note(ctx context.Context, text string) error {
+	if db.notes == nil {
+		return nil
+	}
+	return db.notes.Set(ctx, db.noteKey(), text)
+}
+
+// wouldDropForeign reports whether starting the job would drop a slot that another program may need. A slot without a position is
+// still being created, and dropLeftoverSlot ends only the job's own session.
+func (db *database) wouldDropForeign(s slotState) bool {
+	return s.foreign && s.usable && s.confirmed != "" && !db.continues(s)
 }
 
 // refusal returns why the job must leave a slot alone and what helps, or "".
@@ -115,6 +147,9 @@ func (db *database) refusal(s slotState) (why, help string) {
 	case !s.exists:
 	case !s.usable:
 		return fmt.Sprintf("slot %s belongs to another database or uses an output plugin other than pgoutput", db.slot), "set another slot.name, or " + drop
+	case db.wouldDropForeign(s):
+		return fmt.Sprintf("slot %s exists, and Seikan has no record of creating it; a new run would discard its position", db.slot),
+			"set another slot.name; or, if no other program needs the slot, " + drop
 	case s.lost || s.confirmed == "" || db.resumes || owner.job == db.job || owner.identity == "" || db.identity == "":
 	case owner.identity != db.identity || owner.identity == anonymous:
 		return fmt.Sprintf("slot %s belongs to job %s, which has another name or file and can still be restored", db.slot, owner.job),
@@ -126,17 +161,37 @@ func (db *database) refusal(s slotState) (why, help string) {
 // continues reports whether the job reads a slot from where it is, rather than creating it again. A job that cannot write its claim does not
 // know its own slot from that of an earlier job.
 func (db *database) continues(s slotState) bool {
-	mayBeOwn := s.owner.job == db.job || (!s.markable && !s.lost)
+	isOwner := db.job != "" && s.owner.job == db.job
+	mayBeOwn := isOwner || (!s.markable && !s.lost)
 	takesAnySlot := db.resumes || db.keepsSlotContent || !db.publication.own
 	return s.confirmed != "" && (mayBeOwn || takesAnySlot)
 }
 
-// claim writes the job's line.
+// claim records that the slot is the job's.
 func (db *database) claim(ctx context.Context, conn *sql.Conn, s slotState) error {
 	own := claim{job: db.job, slot: db.slot, identity: db.identity}
-	if !s.markable || s.owner == own {
+	if !s.markable {
+		return db.note(ctx, slotCreated)
+	}
+	if s.owner == own {
 		return nil
 	}
-	lines := append(slices.Clip(s.others), own.String())
+	return db.setComment(ctx, conn, append(slices.Clip(s.others), own.String()))
+}
+
+// disclaim removes the record of a slot that was dropped, because another program may create one of the same name.
+func (db *database) disclaim(ctx context.Context, conn *sql.Conn, s slotState) error {
+	if !s.markable {
+		return db.note(ctx, slotDropped)
+	}
+	var exists bool
+	err := db.queryValue(ctx, conn, &exists, "SELECT count(*) > 0 FROM pg_publication WHERE pubname = $1", db.publication.name)
+	if err != nil || !exists {
+		return err
+	}
+	return db.setComment(ctx, conn, s.others)
+}
+
+func (db *database) setComment(ctx context.Context, conn *sql.Conn, lines []string) error {
 	return db.exec(ctx, conn, fmt.Sprintf("COMMENT ON PUBLICATION %s IS %s", quoted(db.publication.name), literal(strings.Join(lines, "\n"))))
 }

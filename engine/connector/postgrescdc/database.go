@@ -21,6 +21,7 @@ type database struct {
 	job              string       // the job's ID; empty while a file is only checked
 	identity         string       // what the same jobs have in common, see claim; empty while a file is only checked
 	resumes          bool         // the job has a checkpoint
+	notes            plugin.Notes // plugin.Job.JobNotes; may be nil
 	user             string
 	mirror           bool // the job must see every row and every change
 	followsKeyless   bool // see cdc.FollowsKeyless

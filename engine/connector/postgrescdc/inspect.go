@@ -45,7 +45,9 @@ func (i *inspection) slot(ctx context.Context, conn *sql.Conn) error {
 	if err != nil {
 		return err
 	}
-	if why, help := db.refusal(s); why != "" {
+	if why, help := db.refusal(s); db.job == "" && db.wouldDropForeign(s) { // a restore would continue with the slot
+		i.Warn("slot.name", help, "%s", why)
+	} else if why != "" {
 		i.Reject("slot.name", help, "%s", why)
 	} else if db.identity != "" && db.continues(s) && !db.resumes && !db.keepsSlotContent && s.owner.job != db.job {
 		i.Warn("slot.name",

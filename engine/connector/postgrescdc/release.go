@@ -8,12 +8,13 @@ import (
 	"net"
 	"strings"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
 
 // release drops the slot and the publication of a canceled job, so that the server does not keep its log for nobody. They stay if the job
-// can be restored, if an administrator manages them, or if another job has taken them over.
+// can be restored, if an administrator manages them, if another job has taken them over, or if Seikan has not created the slot.
 func (db *database) release(ctx context.Context, saved bool) error {
 	var err error
 	switch {
@@ -50,18 +51,23 @@ func replicationSlot(job plugin.Job, opts *option.Values) (plugin.ReplicationSlo
 	if err != nil {
 		return plugin.ReplicationSlot{}, err
 	}
-	var addresses []string
-	for _, host := range db.conn.Target.Hosts {
-		addresses = append(addresses, net.JoinHostPort(host.Name, fmt.Sprint(host.Port)))
-	}
 	return plugin.ReplicationSlot{
 		Name:          db.slot,
-		Server:        db.conn.Tunnel.Qualify(strings.Join(addresses, ",")),
+		Server:        db.server(),
 		Borrowed:      db.keepsSlotContent || !db.publication.own,
 		DropStatement: db.dropStatement(),
 		Inspect:       db.inspectSlot,
 		Drop:          func(ctx context.Context) error { return db.conn.Do(ctx, db.dropIdle) },
 	}, nil
+}
+
+// server returns the addresses of the server, without a login.
+func (db *database) server() string {
+	var addresses []string
+	for _, host := range db.conn.Target.Hosts {
+		addresses = append(addresses, net.JoinHostPort(host.Name, fmt.Sprint(host.Port)))
+	}
+	return db.conn.Tunnel.Qualify(strings.Join(addresses, ","))
 }
 
 // inspectSlot is plugin.ReplicationSlot.Inspect. A slot of the same name in another database is not that of the job.
@@ -94,11 +100,11 @@ func (db *database) publishesOnlyForSlot(ctx context.Context, conn *sql.Conn, ot
 
 // dropIdle drops the slot, which the server refuses while a session reads it. The publication goes too, unless it may have other readers.
 func (db *database) dropIdle(ctx context.Context, conn *sql.Conn) error {
-	_, others, err := db.owner(ctx, conn)
+	s, err := db.slotState(ctx, conn)
 	if err != nil {
 		return err
 	}
-	exclusive, err := db.publishesOnlyForSlot(ctx, conn, others)
+	exclusive, err := db.publishesOnlyForSlot(ctx, conn, s.others)
 	if err != nil {
 		return err
 	}
@@ -106,7 +112,7 @@ func (db *database) dropIdle(ctx context.Context, conn *sql.Conn) error {
 		return err
 	}
 	if !exclusive {
-		return nil
+		return db.disclaim(ctx, conn, s)
 	}
 	if err := db.exec(ctx, conn, "DROP PUBLICATION IF EXISTS "+quoted(db.publication.name)); err != nil && db.log != nil {
 		db.log.Warn("the publication of a dropped replication slot remains", "publication", db.publication.name, "error", err)
@@ -115,16 +121,20 @@ func (db *database) dropIdle(ctx context.Context, conn *sql.Conn) error {
 }
 
 func (db *database) drop(ctx context.Context, conn *sql.Conn) error {
-	owns, err := db.ownsPublication(ctx, conn)
-	if err != nil {
+	s, err := db.slotState(ctx, conn)
+	switch {
+	case err != nil:
+		return err
+	case s.foreign:
+		return retry.Permanent(errors.New("there is no record that Seikan has created the slot"))
+	case s.markable && s.owner.job != db.job:
+		return nil
+	}
+	if err := db.dropLeftoverSlot(ctx, conn); err != nil {
 		return err
 	}
-	owner, _, err := db.owner(ctx, conn)
-	if err != nil || (owns && owner.job != db.job) { // a job cannot mark a publication of somebody else
-		return err
-	}
-	if err := db.dropLeftoverSlot(ctx, conn); err != nil || !owns || db.publication.name != db.slot { // one with a name of its own may have other readers
-		return err
+	if !s.markable || db.publication.name != db.slot { // a publication with a name of its own may have other readers
+		return db.disclaim(ctx, conn, s)
 	}
 	return db.exec(ctx, conn, "DROP PUBLICATION "+quoted(db.publication.name))
 }

@@ -24,7 +24,7 @@ func (db *database) reserveSlot(ctx context.Context, conn *sql.Conn) (at cdc.Off
 		return "", retry.Permanent(advice.AboutSetup(errors.New(why + "; " + help)))
 	}
 	if db.continues(s) {
-		if db.keepsSlotContent { // it stays what it was: a slot that somebody else manages
+		if db.keepsSlotContent || s.foreign { // it stays what it was: a slot that somebody else manages
 			return cdc.Offset(s.confirmed), nil
 		}
 		return cdc.Offset(s.confirmed), db.claim(ctx, conn, s)

@@ -139,3 +139,17 @@ func TestASlotIsDroppedOnlyIfItsJobCannotBeRestored(t *testing.T) {
 		same(t, "slots and publications of a canceled job", s.rows(left), "0", "0")
 	})
 }
+
+func TestASlotOfSeikanWorksWithoutARecordedOwner(t *testing.T) {
+	t.Parallel()
+	s := newServer(t, "postgres")
+	saved := s.interrupted()
+	s.exec("COMMENT ON PUBLICATION " + s.name + " IS NULL")
+	restored := cdctest.Job
+	restored.Saved = func(context.Context, int) (*plugin.State, error) { return &plugin.State{Data: []byte("{}")}, nil }
+	same(t, "restored", cdctest.StartJob(t, restored, "Postgres-CDC", s.block(one), saved).Rows(1), "+I|3")
+
+	generated := plugin.GeneratedSlotPrefix + s.name
+	s.exec("SELECT pg_create_logical_replication_slot('" + generated + "', 'pgoutput')")
+	same(t, "started over with a generated name", s.follow(one+", slot.name = "+generated, nil).Rows(3), "+I|1", "+I|2", "+I|3")
+}

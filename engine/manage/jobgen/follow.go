@@ -40,15 +40,12 @@ func (d Database) followed() (*jdbcurl.Target, error) {
 	return t, nil
 }
 
-// slotPrefix begins the names of generated replication slots.
-const slotPrefix = "seikan_copy_"
-
 // Slot returns the name of the replication slot and the publication of a copy that follows PostgreSQL, or else "".
 func (d Database) Slot() string {
 	if t, err := d.followed(); err != nil || t.Product != jdbcurl.PostgreSQL {
 		return ""
 	}
-	return fmt.Sprintf("%s%.6x", slotPrefix, sha256.Sum256([]byte(d.Name)))
+	return fmt.Sprintf("%s%.6x", plugin.GeneratedSlotPrefix, sha256.Sum256([]byte(d.Name)))
 }
 
 // followTree is tree for a copy that follows changes. Its tables, and their names in the target, are those of a plain copy.

@@ -245,6 +245,7 @@ func (s *Service) withHistory(ctx context.Context, common plugin.Job, jobID stri
 	common.Identity = func(context.Context) (string, error) { return same.String(), nil }
 	common.Saved = checkpoint.EnumeratorStates(s.State, s.Blobs, jobID, common.HashKey)
 	common.AcceptedSchemas = task.AcceptedSchemas(s.State, common)
+	common.JobNotes = state.InheritedNotes{Notes: s.State.Notes(jobID), Name: same.Name, File: same.File}
 	return checkpoint.WithSavedRules(ctx, s.State, s.Blobs, common)
 }
 
