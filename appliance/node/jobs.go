@@ -2,10 +2,13 @@ package node
 
 import (
 	"context"
+	"path/filepath"
+	"time"
 
 	"seikan/appliance/api"
 	"seikan/appliance/unit"
 	"seikan/db/state"
+	"seikan/db/views"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/manage/jobs"
 	"seikan/engine/plugin"
@@ -55,6 +58,10 @@ func (c jobCluster) CheckRoom(ctx context.Context) error {
 
 func (c jobCluster) ConnectionsOf(jobID string) jobs.FindConnection {
 	return c.s.services.Connections.FindFor(jobID)
+}
+
+func (c jobCluster) RanBefore(ctx context.Context, job string, before time.Time) (bool, error) {
+	return views.RanBefore(ctx, filepath.Join(c.s.Config.StateDir, views.File), job, before)
 }
 
 func (c jobCluster) Node() string              { return c.s.submitNode() }

@@ -22,6 +22,7 @@ type Output struct {
 	Key      plugin.Key     `json:"key"`
 	Captured bool           `json:"captured,omitempty"`
 	History  bool           `json:"history,omitempty"`
+	Database string         `json:"database,omitempty"` // of ${database_name}, if Schema has none
 }
 
 // OutputsOf returns the outputs in which a deletion of the next version deletes. There are several if the table reaches targets of
@@ -37,7 +38,8 @@ func (p *Plan) OutputsOf(d change.Deletion) (outputs []Output) {
 		t := sink.Tables[target.Table]
 		if sink.targetName(t) == d.Target {
 			history := pipeline.histories().reach(sink.Inputs, t.Table, len(sink.Tables) == 1)
-			outputs = append(outputs, Output{Sink: sink.Index, Schema: t.Schema, Key: t.key, Captured: captured, History: history})
+			outputs = append(outputs, Output{Sink: sink.Index, Schema: t.Schema, Key: t.key, Captured: captured, History: history,
+				Database: t.database})
 		}
 	}
 	return outputs
@@ -68,7 +70,7 @@ func (o Output) Open(ctx context.Context, file *job.File, common plugin.Job) (pl
 	block := *n.block
 	block.Fields = slices.Clone(block.Fields)
 	block.Remove(needsSource)
-	opts, ok := b.parse(f.Spec, blockForTable(f.Spec, &block, o.Schema))
+	opts, ok := b.parse(f.Spec, blockForTable(f.Spec, &block, o.Schema, o.Database))
 	if !ok {
 		return nil, problems.Err()
 	}

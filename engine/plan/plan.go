@@ -112,6 +112,8 @@ type SinkTable struct {
 	Table   string // path of the table in the rows
 	Schema  *record.Schema
 	Options *option.Values
+	// database is the value of ${database_name} if the path of Schema has no database, or "".
+	database string
 	// Derivation is plugin.Job.Derivation.
 	Derivation *plugin.Derivation
 	// KeyOrigin says where the key of plugin.KeyedSink comes from, and with MayRepeat whether two rows of the source can

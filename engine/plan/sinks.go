@@ -81,8 +81,16 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 	source, origin := b.sourceOf(n), b.originOf(n)
 	origins := sync.OnceValue(func() []map[string][]string { return trace(p).origins }) // p.traced would keep a lineage without this sink
 	targets := &blockTargets{tables: tables, counts: map[string]map[string]int{}}
-	for _, t := range tables {
-		targets.blocks = append(targets.blocks, blockForTable(f.Spec, n.block, t))
+	databases := make([]string, len(tables))
+	for i, t := range tables {
+		if qualifier := p.Source.Qualifier; qualifier != nil {
+			stored := func() record.TablePath {
+				return storedAs(qualifier, joinLeaving(origins(), inputs, t.Table(), len(tables) == 1))
+			}
+			b.warnOfUnnamedTable(n, t, stored)
+			databases[i] = b.databaseOf(n, t, stored)
+		}
+		targets.blocks = append(targets.blocks, blockForTable(f.Spec, n.block, t, databases[i]))
 	}
 	for i, t := range tables {
 		o, ok := b.parse(f.Spec, targets.blocks[i])
@@ -129,7 +137,7 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 			sn.Guarantee = f.Guarantee(o)
 		}
 		sn.Tables = append(sn.Tables, SinkTable{Table: t.Table(), Schema: t, Options: o, ResolvedSink: s, OnAppend: onAppend, key: j.Key,
-			Values: valuePolicy(p.Source, f, s, o), Derivation: j.Derivation})
+			Values: valuePolicy(p.Source, f, s, o), Derivation: j.Derivation, database: databases[i]})
 	}
 	return sn
 }

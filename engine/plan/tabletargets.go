@@ -11,7 +11,17 @@ import (
 )
 
 // blockForTable returns the options of a sink for one table: with its entry of plugin.TableTargets, and without placeholders.
-func blockForTable(spec *option.Spec, block *conf.Node, table *record.Schema) *conf.Node {
+// database is SinkTable.database.
+func blockForTable(spec *option.Spec, block *conf.Node, table *record.Schema, database string) *conf.Node {
+	block = withOwnTarget(spec, block, table)
+	if database != "" {
+		block = withDatabase(spec, block, database)
+	}
+	return schemaconf.ResolvePlaceholders(block, table, keysWithoutPlaceholders(spec))
+}
+
+// withOwnTarget applies the entry that plugin.TableTargets has for a table.
+func withOwnTarget(spec *option.Spec, block *conf.Node, table *record.Schema) *conf.Node {
 	if targets := tableTargets(spec, block); targets != nil {
 		own := *block
 		own.Fields = slices.Clone(block.Fields)
@@ -23,7 +33,7 @@ func blockForTable(spec *option.Spec, block *conf.Node, table *record.Schema) *c
 		}
 		block = &own
 	}
-	return schemaconf.ResolvePlaceholders(block, table, keysWithoutPlaceholders(spec))
+	return block
 }
 
 // tableTargets returns the value of plugin.TableTargets, or nil if it is absent or invalid.

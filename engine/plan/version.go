@@ -163,7 +163,7 @@ func (p *Pipeline) route(source *record.Schema, target Target, d definition) cha
 	d.add(change.Target, spec.Name, sink.Connection, table.Table)
 	variable := false
 	if sink.written != nil {
-		block := blockForTable(spec, sink.written, table.Schema)
+		block := blockForTable(spec, sink.written, table.Schema, table.database)
 		d.addOptions(spec.Options, block, sinkAspects)
 		variable = hasVariableTarget(spec, block)
 	}

@@ -137,6 +137,15 @@ func (j Job) Has(f release.Feature) bool {
 	return j.OldestRelease == "" || f.In(j.OldestRelease)
 }
 
+// KeepsTableNames reports whether the job names its tables as releases before 0.5.0 did, because its targets and its state have
+// those names. It may read the job's history, so call it only where the names differ.
+func (j Job) KeepsTableNames(ctx context.Context) (bool, error) {
+	if j.OldTableNames == nil {
+		return !j.Has(release.QueryTableNames), nil
+	}
+	return j.OldTableNames(ctx)
+}
+
 // Swaps reports, for a sink, whether the job may replace its target by a new copy of the source's table while it runs.
 func (j Job) Swaps() bool { return j.Mirror && j.Captured && !j.History && j.Has(release.Swaps) }
 

@@ -45,6 +45,8 @@ type EarlierRuns struct {
 	// JobNotes are the notes of the run. Get returns what any run of the same job has last set. JobNotes is nil
 	// while a file is only checked.
 	JobNotes Notes
+	// OldTableNames reports whether this run or an earlier one lacks release.QueryTableNames. It may be nil; see Job.KeepsTableNames.
+	OldTableNames func(ctx context.Context) (bool, error)
 }
 
 // UploadPrefix begins the paths of Services.ReadUpload.

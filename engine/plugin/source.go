@@ -246,4 +246,10 @@ type SplitReader interface {
 type Qualifier interface {
 	// QualifiedNames returns the other names of a table, if it has any.
 	QualifiedNames(table string) []string
+	// StoredAs returns the database and the name of the stored table that a query reads or a pattern has found. The parts are
+	// empty if they are unknown, or if the job file names the table.
+	StoredAs(table string) record.TablePath
 }
+
+// UnnamedTable is the name of the rows of a query whose table is unknown.
+const UnnamedTable = "default"

@@ -65,6 +65,9 @@ func (s *Service) Inspect(ctx context.Context, subject Subject) (*Inspection, er
 	}
 	common.Log = cmp.Or(subject.Log, common.Log)
 	common.HashKey = s.Host.ExistingHashKey
+	if common.OldTableNames, err = s.oldTableNamesOf(ctx, common, subject.Run, Draft{File: subject.File, Path: subject.Path}); err != nil {
+		return nil, err
+	}
 	p, err := s.build(ctx, subject.File, common)
 	if err != nil {
 		return nil, err

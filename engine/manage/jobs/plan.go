@@ -62,6 +62,9 @@ func (s *Service) Plan(ctx context.Context, d Draft) (*plan.Plan, error) {
 		named.Identity = func(ctx context.Context) (string, error) { return s.identityOfDraft(ctx, d) }
 		common.AcceptedSchemas = task.AcceptedSchemas(s.State, named)
 	}
+	if common.OldTableNames, err = s.oldTableNamesOf(ctx, common, state.Job{}, d); err != nil {
+		return nil, err
+	}
 	return s.build(ctx, d.File, common)
 }
 
@@ -158,7 +161,7 @@ type Prepared struct {
 	common  plugin.Job
 }
 
-// Prepare plans a job of local mode, which must have its ID, and records nothing. log may be nil.
+// Prepare plans a job of local mode, which must have its ID, and records no run. log may be nil.
 func (s *Service) Prepare(ctx context.Context, j *submit.Job, log *slog.Logger) (*Prepared, error) {
 	if !j.Restore && !j.Scheduled {
 		if err := submit.Unsupported(j.File, nil).Err(); err != nil {
@@ -246,6 +249,7 @@ func (s *Service) withHistory(ctx context.Context, common plugin.Job, jobID stri
 	common.Saved = checkpoint.EnumeratorStates(s.State, s.Blobs, jobID, common.HashKey)
 	common.AcceptedSchemas = task.AcceptedSchemas(s.State, common)
 	common.JobNotes = state.InheritedNotes{Notes: s.State.Notes(jobID), Name: same.Name, File: same.File}
+	common.OldTableNames = s.oldTableNames(common, jobID, same)
 	return checkpoint.WithSavedRules(ctx, s.State, s.Blobs, common)
 }
 

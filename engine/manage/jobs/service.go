@@ -12,6 +12,7 @@ package jobs
 import (
 	"context"
 	"log/slog"
+	"time"
 
 	"seikan/db/state"
 	"seikan/engine/jobfile/conf"
@@ -59,6 +60,8 @@ type Cluster interface {
 	Node() string
 	// HasAllFiles reports whether the files of all nodes are on this host.
 	HasAllFiles() bool
+	// RanBefore reports whether the history has a run that was submitted before a time, for the name or the file of a job.
+	RanBefore(ctx context.Context, job string, before time.Time) (bool, error)
 	// Wake tells the master of a change.
 	Wake(ctx context.Context)
 	// Enter attributes a crash to a job until leave is called.

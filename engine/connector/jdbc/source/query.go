@@ -10,13 +10,16 @@ import (
 // outline is the tokens of a query without those inside parentheses. The outermost parentheses remain.
 type outline sqltext.Tokens
 
-func outlineOf(d dialect.Dialect, query string) (out outline) {
-	flavor := sqltext.PostgreSQL
+func tokensOf(d dialect.Dialect, query string) sqltext.Tokens {
 	if d.Quote("a") == "`a`" {
-		flavor = sqltext.MySQL
+		return sqltext.Scan(query, sqltext.MySQL)
 	}
+	return sqltext.Scan(query, sqltext.PostgreSQL)
+}
+
+func outlineOf(d dialect.Dialect, query string) (out outline) {
 	depth := 0
-	for _, t := range sqltext.Scan(query, flavor) {
+	for _, t := range tokensOf(d, query) {
 		if t.Is(")") {
 			depth--
 		}

@@ -238,7 +238,7 @@ func (s *splitReader) flush(ctx context.Context, f *filler) (bool, error) {
 
 // reading returns what has failed if the table's statement fails.
 func (t *table) reading() *advice.Message {
-	if name := t.schema.Table(); name != "default" {
+	if name := t.schema.Table(); name != plugin.UnnamedTable {
 		return advice.New("reading table %s", advice.Table(name))
 	}
 	return advice.New("reading the result of the query")

@@ -99,7 +99,7 @@ func (s *Source) checkReadable(ctx context.Context, conn *sql.Conn) error {
 
 // describe finds the tables and decides with which types their columns are read.
 func (s *Source) describe(ctx context.Context, conn *sql.Conn, job plugin.Job, opts *option.Values) (err error) {
-	if s.tables, err = tablesOf(ctx, conn, s.dialect, s.config, opts); err != nil {
+	if s.tables, err = tablesOf(ctx, conn, s.dialect, s.config, job, opts); err != nil {
 		return err
 	}
 	if err := s.leaveOutNewTables(ctx, job); err != nil {

@@ -19,6 +19,7 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/spelling"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/tables"
 	"seikan/engine/record"
 )
@@ -53,6 +54,7 @@ type table struct {
 	countsRows   bool   // count the rows instead of using statistics
 	hasOwnQuery  bool
 	path         record.TablePath
+	storedAs     record.TablePath   // see Source.StoredAs
 	info         *dialect.TableInfo // nil for a query
 	matched      bool               // a pattern has found it
 	checksummed  bool               // see storage_order.go
@@ -81,7 +83,7 @@ var tableList = tables.Syntax{
 }
 
 // tablesOf returns the tables that a source block selects.
-func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connection.Config, opts *option.Values) ([]*table, error) {
+func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connection.Config, job plugin.Job, opts *option.Values) ([]*table, error) {
 	condition := strings.TrimSpace(opts.String("where_condition"))
 	if condition != "" && !strings.HasPrefix(strings.ToLower(condition), "where") {
 		return nil, opts.Problem("where_condition", "where id > 100", "must start with where")
@@ -128,6 +130,9 @@ func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connecti
 		t.matched = block.Bool("use_regex")
 		t.checksummed = opts.Bool("resume_without_key") && !ordered && t.info != nil && !opts.Bool("consistent_snapshot")
 		t.unsortable = !t.unique && !t.sortsByAll(ctx, conn, d)
+		if err := t.completeName(ctx, c, job); err != nil {
+			return nil, err
+		}
 		if err := list.Claim(opts, t.schema.Table()); err != nil {
 			return nil, err
 		}
@@ -302,9 +307,10 @@ func (t *table) fromQuery(ctx context.Context, conn *sql.Conn, d dialect.Dialect
 			t.queryKey = keyOfQuery(ctx, conn, d, query, columns, info)
 		}
 	}
-	if t.schema.Path.Table == "" {
-		t.schema.Path.Table = "default"
+	if t.path.Table == "" {
+		t.storedAs = tableOfQuery(d, query, columns)
 	}
+	t.schema.Path.Table = cmp.Or(t.schema.Path.Table, plugin.UnnamedTable)
 	return nil
 }
 

@@ -1,0 +1,102 @@
+package jobs
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/release"
+	"seikan/engine/jobfile/change"
+	"seikan/engine/manage/submit"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/incremental"
+	"seikan/storage"
+)
+
+// oldTableNames returns plugin.Job.OldTableNames for a run or, without a jobID, for the next run of a job. The answer does not change.
+func (s *Service) oldTableNames(common plugin.Job, jobID string, same submit.Identity) func(context.Context) (bool, error) {
+	var mu sync.Mutex
+	var known, keeps bool
+	return func(ctx context.Context) (_ bool, err error) {
+		mu.Lock()
+		defer mu.Unlock()
+		if known {
+			return keeps, nil
+		}
+		if keeps, err = s.keepsTableNames(ctx, common, jobID, same); err != nil {
+			return false, fmt.Errorf("find the table names of earlier runs: %w", err)
+		}
+		known = true
+		return keeps, nil
+	}
+}
+
+// oldTableNamesOf is oldTableNames for a plan that is not run. run is zero for a draft.
+func (s *Service) oldTableNamesOf(ctx context.Context, common plugin.Job, run state.Job, d Draft) (func(context.Context) (bool, error), error) {
+	if s.State == nil {
+		return nil, nil
+	}
+	if run.ID != "" {
+		name, file, err := s.State.Identity(ctx, run)
+		return s.oldTableNames(common, run.ID, submit.Identity{Name: name, File: file}), err
+	}
+	j, err := submit.FromFile(submit.Request{Name: d.Name, Path: d.Path}, d.File)
+	if err != nil {
+		return nil, nil // the plan reports the problems of env
+	}
+	return s.oldTableNames(common, "", j.Identity()), nil
+}
+
+// keepsTableNames decides how a job names its tables. A run records that it keeps the old names, because its tasks need the same
+// answer, and because the earlier runs expire.
+func (s *Service) keepsTableNames(ctx context.Context, common plugin.Job, jobID string, same submit.Identity) (bool, error) {
+	hasOlderNodes := !common.Has(release.QueryTableNames)
+	recorded, err := s.State.KeepsTableNames(ctx, jobID, same.String())
+	switch {
+	case hasOlderNodes && errors.Is(err, state.ErrUpgrading): // the migration records the job
+		return true, nil
+	case err != nil || recorded:
+		return recorded, err
+	case common.Started:
+		return hasOlderNodes, nil
+	}
+	if !hasOlderNodes {
+		if old, err := s.beganWithOldNames(ctx, jobID, same); err != nil || !old {
+			return false, err
+		}
+	}
+	if common.ID == "" || common.Checked {
+		return true, nil
+	}
+	return true, s.State.KeepTableNames(ctx, cmp.Or(same.String(), jobID))
+}
+
+// beganWithOldNames reports whether a job has runs or cursors from before release.QueryTableNames.
+func (s *Service) beganWithOldNames(ctx context.Context, jobID string, same submit.Identity) (bool, error) {
+	changed, err := s.State.TableNamesChanged(ctx)
+	if err != nil {
+		return false, err
+	}
+	ran, err := s.State.RanWithOldTableNames(ctx, jobID, same.Name, same.File, changed)
+	if err != nil || ran || same == (submit.Identity{}) {
+		return ran, err
+	}
+	if s.Cluster != nil && !changed.IsZero() {
+		if ran, err = s.Cluster.RanBefore(ctx, same.String(), changed); err != nil || ran {
+			return ran, err
+		}
+	}
+	cursors, err := incremental.Stored(ctx, s.Blobs, same.Name, same.File)
+	if err != nil || len(cursors) == 0 {
+		return false, err
+	}
+	if slices.ContainsFunc(cursors, func(object storage.Info) bool { return object.ModTime.Before(changed) }) {
+		return true, nil
+	}
+	version, _, err := incremental.StoredVersion(ctx, s.Blobs, same.Name, same.File) // the storage may have been copied
+	return slices.ContainsFunc(version.Tables, func(t change.Table) bool { return t.Name == plugin.UnnamedTable }), err
+}
