@@ -72,7 +72,8 @@ their key. It does not copy deletes, and only its first run copies rows in which
 
 With --mask, the values of a column are replaced before they are written or shown. After --query, --mask and --key name columns
 of the query's result, which has no key of its own. In a query of files, a <> 'x' is true if a is null, as in SeaTunnel;
-NOT (a = 'x') leaves such rows out.`
+NOT (a = 'x') leaves such rows out. The filter tests unmasked values. For files, --mask also takes a column of the source or a
+nested field, and hides whatever is computed from it.`
 
 const copyExamples = `  # Load a file. With --key, a second run updates the rows instead of adding them again.
   seikan copy customers.csv postgresql://app@db/shop/customers --key id

@@ -62,6 +62,8 @@ type content struct {
 	from    []*content   // what it is computed from, unless it is the result of a mask
 	mask    *plugin.Mask // of which it is the result, or nil
 	masked  bool         // a mask hides it, or something that is computed from it alone
+	nested  bool         // it has fields
+	partly  bool         // it is masked only because one of its fields is
 	guessed bool         // from may have more than it is computed from
 	private bool         // it is masked, or something that is masked is computed from it
 }
@@ -95,8 +97,9 @@ func (b *builder) traceMasks(p *Pipeline) (contents, error) {
 	}
 	all := contents{{}}
 	for _, t := range p.Source.Tables {
-		for _, name := range t.Names() {
-			all[0][t.Table()] = append(all[0][t.Table()], namedContent{name, &content{}})
+		for _, c := range t.Columns {
+			nested := c.Type.Kind == record.Row || c.Type.Kind == record.Map
+			all[0][t.Table()] = append(all[0][t.Table()], namedContent{c.Name, &content{nested: nested}})
 		}
 	}
 	for _, t := range p.Transforms {
@@ -139,7 +142,7 @@ func (b *builder) addContents(out map[string][]namedContent, node *TransformNode
 			switch mask := slices.IndexFunc(table.masks, func(m plugin.Mask) bool { return m.Column == name }); {
 			case mask >= 0:
 				made[0].mask = &table.masks[mask]
-				hide(of(i))
+				hide(of(i), false)
 			case table.copies != nil && table.copies[i] >= 0:
 				made = of(table.copies[i])
 			case k == 0:
@@ -158,19 +161,23 @@ func (b *builder) addContents(out map[string][]namedContent, node *TransformNode
 	return opened.Close()
 }
 
-func hide(all []*content) {
+// hide marks contents as masked. indirect says that the mask is on something that is computed from them.
+func hide(all []*content, indirect bool) {
 	for _, c := range all {
+		whollyMasked := c.masked && !c.partly
+		c.partly = indirect && c.nested && !whollyMasked
 		c.masked = true
 		c.makePrivate()
 		if len(c.from) == 1 {
-			hide(c.from)
+			hide(c.from, true)
 		}
 	}
 }
 
 // leaks is reveals without what is only suspected, for a warning.
 func (c *content) leaks() bool {
-	return c.masked || (!c.guessed && slices.ContainsFunc(c.from, (*content).leaks))
+	passesOn := func(from *content) bool { return !from.partly && from.leaks() }
+	return c.masked || (!c.guessed && slices.ContainsFunc(c.from, passesOn))
 }
 
 func everyColumn(s *record.Schema) []int {

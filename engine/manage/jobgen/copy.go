@@ -55,6 +55,7 @@ type table struct {
 	// converted are the types that a transform gives to the columns of the source.
 	converted ColumnTypes
 	chosen    chosenTable // empty unless the copy has Choices
+	result    chosenTable // the masks of columns that only a query or flattening makes
 	// folder are the columns of the files to which the rows are added, and fitted the last conversions to their types.
 	folder []record.Column
 	fitted ColumnTypes
@@ -215,7 +216,7 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 	target := c.inferTarget(t.stored, described, printed)
 	target.InFiles = c.typesInFiles(t)
 	if c.Choices.hasMasks() {
-		from.masked = c.masks
+		from.masked = c.maskedFields()
 	}
 	for {
 		t.Inspection, err = Inspect(ctx, from, size, target)

@@ -3,14 +3,11 @@ package jobgen
 import (
 	"cmp"
 	"errors"
-	"maps"
 	"slices"
 	"strings"
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
-	"seikan/engine/record/infer"
-	"seikan/engine/transform/convert"
 )
 
 // checkCursors fails if the copy is incremental, and cannot be.
@@ -29,25 +26,6 @@ func (c Copy) onlyChoice() TableChoice {
 	return TableChoice{}
 }
 
-// masks reports whether a column of a source without a table's name is masked.
-func (c Copy) masks(column string) bool {
-	_, chosen := c.onlyChoice().Masks[column]
-	table := record.TablePath{Table: c.From.Name()}
-	return chosen || slices.ContainsFunc(c.Choices.Masks, func(m ColumnMask) bool { return convert.Matches(m.Name, table, column) })
-}
-
-// asText returns a target for which the masked ones among some columns are read as strings. Any other type is a guess that a
-// note or an error would justify with a value, and that could give a value another hash in the next file.
-func asText(target infer.Target, columns []string, masked func(string) bool) infer.Target {
-	target.Types = maps.Collect(maps.All(target.Types)) // a copy, and never nil
-	for _, name := range columns {
-		if _, typed := target.Types[name]; masked(name) && !typed {
-			target.Types[name] = record.Of(record.String)
-		}
-	}
-	return target
-}
-
 // choose applies the choices to the table of a copy.
 func (c Copy) choose(t *table) error {
 	source := *t.Source.Tables()[0]
@@ -61,6 +39,7 @@ func (c Copy) choose(t *table) error {
 	}
 	choices := c.Choices
 	choices.ByTable = map[string]TableChoice{source.Path.Quoted(): choice}
+	choices.Masks = slices.DeleteFunc(slices.Clone(choices.Masks), func(m ColumnMask) bool { return !m.namesColumnOf(&source) })
 	chosen, err := choices.resolve([]*record.Schema{&source})
 	if err != nil {
 		return err
@@ -70,9 +49,14 @@ func (c Copy) choose(t *table) error {
 		t.Key = ""
 	}
 	for column := range t.chosen.Masks {
-		t.Notes = slices.DeleteFunc(t.Notes, func(note *advice.Message) bool { return mentions(note, column) })
+		t.dropNotesOn(column)
 	}
-	return nil
+	return c.maskResult(t)
+}
+
+// dropNotesOn removes the notes that may quote the values of a column.
+func (t *table) dropNotesOn(column string) {
+	t.Notes = slices.DeleteFunc(t.Notes, func(note *advice.Message) bool { return mentions(note, column) })
 }
 
 // newNames returns the names of some columns in the target.

@@ -32,7 +32,7 @@ type Endpoint struct {
 	Connection string                                        // name of the connection that Options are from, or ""
 	Followed   bool                                          // it is the source or the target of a copy that follows changes
 	AllText    bool                                          // its values are read as text, as they are written
-	masked     func(column string) bool                      // nil without masks
+	masked     func(path, flat string) bool                  // see infer.Target.Masked; nil without masks
 	parsed     *jdbcurl.Target                               // URL of a named connection, which a job needs for each of its tables
 }
 

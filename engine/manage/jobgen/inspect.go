@@ -148,9 +148,7 @@ func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) 
 			s.Values.DropUnless(s.Nested, target.TakesNested)
 		}
 		target.Types = s.place.byColumn(target.Types, s.Values.Names())
-		if s.place.masked != nil {
-			target = asText(target, s.Values.Names(), s.place.masked)
-		}
+		target.Masked = s.place.masked
 		s.declared, err = s.Values.Declare(target)
 	}
 	if err != nil {

@@ -50,7 +50,8 @@ func (c Copy) write(j *Job, printed bool) error {
 		}
 		j.Notes = append(j.Notes, notes...)
 	}
-	steps := slices.Concat(first.converted.steps(), first.chosen.steps(), transforms(c.Query, first.numbers), first.fitted.steps(), first.respelled.steps())
+	steps := slices.Concat(first.converted.steps(), first.querySteps(c.Query), first.result.steps(), transforms("", first.numbers),
+		first.fitted.steps(), first.respelled.steps())
 	if len(steps) > 0 {
 		sections = append(sections, conf.Entry("transform", &conf.Node{Kind: conf.List, Items: steps}))
 	}

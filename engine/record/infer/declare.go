@@ -20,6 +20,10 @@ type Target struct {
 	Native bool
 	// Types are chosen by the user. A nested field is named with dots or underscores.
 	Types map[string]record.Type
+	// Masked, unless nil, reports whether a column or field is masked, given its names with dots and in a flat table. Unless Types
+	// has it, it is read as a string. Any other type is a guess that a note or an error would justify with a value, and that could
+	// give a value another hash in the next file.
+	Masked func(path, flat string) bool
 	// AllText indicates that all other values are read as text.
 	AllText bool
 	// Existing are the columns of the table that gets the rows, or nil.
@@ -67,6 +71,8 @@ type Declaration struct {
 	Columns []record.Column
 	Formats []*conf.Node      // the entries of textvalue.ColumnFormatsOption
 	Notes   []*advice.Message // in whole sentences
+	// MaskedTypes has the types of the values that Target.Masked has made strings, by their names with dots.
+	MaskedTypes map[string]record.Type
 	// Undecided indicates that more values might give a type to a column that is text.
 	Undecided bool
 	// Unproven indicates that some values may not fit a type that the target has decided.
@@ -156,7 +162,8 @@ func (t *Table) Declare(target Target) (Declaration, error) {
 // column that also has strings is plain text.
 func (d *declarer) hasJSON(v *value, t record.Type) bool {
 	_, chosen := d.Types[v.name]
-	return d.Native && t.Kind == record.String && !chosen && !v.isScalar() && !v.forms[textvalue.Text]
+	_, masked := d.MaskedTypes[v.name]
+	return d.Native && t.Kind == record.String && !chosen && !masked && !v.isScalar() && !v.forms[textvalue.Text]
 }
 
 // NoColumn returns the error for a type that the user has given to a column that is not among names.
@@ -205,6 +212,9 @@ func (d *declarer) declare(v *value, path, flat string, inFiles record.Type) rec
 		}
 	}
 	switch {
+	case d.Masked != nil && d.Masked(path, flat):
+		d.noteMasked(path, v, guess)
+		return d.read(path, guess, stringType, textvalue.Lenient)
 	case !d.AllText && filesDecide(v, guess, inFiles):
 		return d.continueFiles(v, path, guess, inFiles)
 	case !v.isScalar():
@@ -247,6 +257,21 @@ func (d *declarer) declare(v *value, path, flat string, inFiles record.Type) rec
 		return d.read(path, guess, guess.Type, textvalue.Exact)
 	}
 	return d.read(path, guess, guess.Type, textvalue.Literal)
+}
+
+// noteMasked adds an entry to MaskedTypes. Values that need a format count as strings.
+func (d *declarer) noteMasked(path string, v *value, guess Type) {
+	if d.MaskedTypes == nil {
+		d.MaskedTypes = map[string]record.Type{}
+	}
+	switch {
+	case d.AllText || !v.isScalar() || guess.Pattern+guess.Decimal+guess.Group+guess.Marker != "":
+		d.MaskedTypes[path] = stringType
+	case guess.decimal != nil:
+		d.MaskedTypes[path] = *guess.decimal
+	default:
+		d.MaskedTypes[path] = guess.Type
+	}
 }
 
 func (d *declarer) isKey(name string) bool {

@@ -139,6 +139,7 @@ type Item struct {
 	Table string
 	Expr  Expr
 	Alias string
+	Reads []Reference // the names in Expr
 }
 
 // Name returns the name of the output column: the alias, otherwise the column's name, otherwise the text of the
@@ -163,4 +164,14 @@ type Select struct {
 	Views    []View
 	Where    Expr
 	Having   Expr
+	// ViewsAt and FilterAt are where the views begin, and where WHERE and HAVING do. An absent part is empty.
+	ViewsAt, FilterAt int
+	// FilterReads are the names in Where and Having.
+	FilterReads []Reference
+}
+
+// Reference is a name in a statement, with the offset at which it ends.
+type Reference struct {
+	*Column
+	End int
 }

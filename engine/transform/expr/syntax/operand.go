@@ -114,6 +114,7 @@ func (p *parser) column(t token) (Expr, error) {
 		}
 		c.Parts = append(c.Parts, Name{t.text, t.quote})
 	}
+	p.references = append(p.references, Reference{Column: c, End: p.tokens[p.at-1].end})
 	return c, nil
 }
 

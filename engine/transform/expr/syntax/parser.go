@@ -13,10 +13,11 @@ var reserved = []string{
 var bare = []string{"CURRENT_DATE", "CURRENT_TIME", "CURRENT_TIMESTAMP"}
 
 type parser struct {
-	text   string
-	tokens []token
-	at     int
-	depth  int
+	text       string
+	tokens     []token
+	at         int
+	depth      int
+	references []Reference
 }
 
 // ParseExpr reads one expression or condition. Errors are *Error.

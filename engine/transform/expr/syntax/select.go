@@ -49,7 +49,8 @@ func onlyCause(whole *advice.Message, cause error) *advice.Message {
 type View struct {
 	X     Expr
 	Name  string
-	Outer bool // an array without elements gives one row, with null
+	Outer bool        // an array without elements gives one row, with null
+	Reads []Reference // the names in X
 }
 
 // ParseSelect parses SELECT … FROM table [LATERAL VIEW …] [WHERE …]. Errors are *ParseError or *ValidateError.
@@ -95,6 +96,7 @@ func (p *parser) selectStatement() (*Select, error) {
 		if err != nil {
 			return nil, err
 		}
+		item.Reads = p.takeReferences()
 		s.Items = append(s.Items, item)
 		if !p.symbol(",") {
 			break
@@ -109,14 +111,26 @@ func (p *parser) selectStatement() (*Select, error) {
 	if err := p.from(s); err != nil {
 		return nil, err
 	}
+	s.ViewsAt = p.peek().at
 	for p.isWord("LATERAL") && p.peekAfter().upper == "VIEW" {
 		v, err := p.view()
 		if err != nil {
 			return nil, err
 		}
+		v.Reads = p.takeReferences()
 		s.Views = append(s.Views, v)
 	}
-	return s, p.clauses(s)
+	s.FilterAt = p.peek().at
+	err := p.clauses(s)
+	s.FilterReads = p.takeReferences()
+	return s, err
+}
+
+// takeReferences returns the names that were read since the last call.
+func (p *parser) takeReferences() []Reference {
+	taken := p.references
+	p.references = nil
+	return taken
 }
 
 func (p *parser) item() (Item, error) {
