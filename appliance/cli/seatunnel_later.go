@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"seikan/engine/jobfile/option"
 )
 
 // This file has the flags that SeaTunnel added after 2.3.9. Ignoring one of them would start a job that nobody has asked for.
@@ -15,8 +13,18 @@ import (
 // defaultSampleLimit is the number of rows that --dry-run sample reads.
 const defaultSampleLimit = 10
 
-// restrainingFlags keep a job from running from its beginning.
-var restrainingFlags = []string{"--check", "--dry-run", "--restore", "--restore-job", "--restore-with-checkpoint"}
+// restrainingFlag returns the flag that some letters resemble, among those that keep a job from running from its beginning, or "".
+func restrainingFlag(letters string) string {
+	switch {
+	case letters == "check":
+		return "--check"
+	case strings.HasPrefix(letters, "dry"):
+		return "--dry-run"
+	case strings.HasPrefix(letters, "restor"):
+		return "--restore"
+	}
+	return ""
+}
 
 // checkIgnorable returns an error if the command must not continue without an unknown word.
 func (a compatArgs) checkIgnorable(word string) error {
@@ -31,7 +39,8 @@ func (a compatArgs) checkIgnorable(word string) error {
 	if !mayWrite || !strings.HasPrefix(name, "-") {
 		return nil
 	}
-	if meant := option.Nearest(name, restrainingFlags); meant != "" {
+	letters := strings.NewReplacer("-", "", "_", "").Replace(name)
+	if meant := restrainingFlag(letters); meant != "" {
 		return fmt.Errorf("unknown option: %s; did you mean %s?", word, meant)
 	}
 	return nil
@@ -46,6 +55,9 @@ func (a compatArgs) checkLaterFlags() error {
 		return nil
 	}
 	restored := a.last("restore-job")
+	if restored == "" {
+		return errors.New("the ID of the job to restore is empty")
+	}
 	for _, id := range slices.Concat(a.values["restore-job"], a.values["restore"], a.values["set-job-id"]) {
 		if id != restored {
 			return fmt.Errorf("job %s keeps its ID when it is restored; omit the option with the ID %s", restored, id)

@@ -43,6 +43,6 @@ func TestFlagsOfLaterSeaTunnelReleasesStartNoJob(t *testing.T) {
 			t.Fatalf("after %s, the target has %s instead of its old row", c.flags, got)
 		}
 	}
-	h.says(0, "unknown option -d ignored", command("-d -f --checkpoint-interval 5 --verbose --queue q -m local")...)
+	h.says(0, "unknown option -d ignored", command("-d -f --checkpoint-interval 5 --verbose --retry 3 -m local")...)
 	h.expect("out.db", "SELECT group_concat(id) FROM t", "1,2")
 }

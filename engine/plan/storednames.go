@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -13,6 +14,9 @@ import (
 
 // The path of a query's rows has no database, because cursors, counters and transforms know the table by its short name. This file
 // gives ${database_name} its value nevertheless, and warns where a placeholder lacks the true one.
+
+// ErrOldTarget is the Cause of the warnings that a job keeps a target from before release.QueryTableNames.
+var ErrOldTarget = errors.New("the job keeps its target")
 
 const databasePlaceholder = "${database_name"
 
@@ -45,7 +49,8 @@ func (b *builder) databaseOf(sink *node, table *record.Schema, stored func() rec
 	if !keeps {
 		return database
 	}
-	b.problems.Add(conf.Diagnostic{Pos: use.Pos, Warning: true, Help: "replace the placeholder with the name that the target should have"}.
+	b.problems.Add(conf.Diagnostic{Pos: use.Pos, Warning: true, Cause: ErrOldTarget,
+		Help: "replace the placeholder with the name that the target should have"}.
 		Saying("the job keeps its target from before release 0.5.0, for which database_name is empty instead of %s", database))
 	return ""
 }
@@ -57,7 +62,7 @@ func (b *builder) warnOfUnnamedTable(sink *node, table *record.Schema, stored fu
 	}
 	spec := sink.spec()
 	block := withOwnTarget(spec, sink.block, table)
-	warning := conf.Diagnostic{Pos: sink.at, Warning: true, Help: "to choose the name, set table_path beside the query"}
+	warning := conf.Diagnostic{Pos: sink.at, Warning: true, Cause: ErrOldTarget, Help: "to choose the name, set table_path beside the query"}
 	target := plugin.TargetKey(spec)
 	takesInputName := target != "" && block.Lookup(target) == nil && block.Lookup("query") == nil
 	if use := findPlaceholder(spec, block, "${table_"); use != nil {

@@ -122,7 +122,7 @@ func (f *openFile) readFollowedTables() error {
 		skipped := strings.TrimSuffix(textOf(f.source, excludePatternKey), ownTablesPattern)
 		f.readNewTables(alternatives.FindAllString(skipped, -1))
 	}
-	if strings.HasPrefix(textOf(f.source, "slot.name"), slotPrefix) { // that of a duplicate does not follow from its name
+	if strings.HasPrefix(textOf(f.source, "slot.name"), plugin.GeneratedSlotPrefix) { // that of a duplicate does not follow from its name
 		f.read(f.source, "slot.name")
 	}
 	if err := f.addTables(written); err != nil {

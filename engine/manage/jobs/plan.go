@@ -96,6 +96,7 @@ func (s *Service) PlanRun(ctx context.Context, row state.Job, log *slog.Logger) 
 	if err != nil || row.Status != state.Initializing {
 		return p, err
 	}
+	s.warnOfOldTargets(ctx, row.ID, p)
 	if err := exclusive.CheckServers(ctx, s.pluginsOf(row.ID), file); err != nil || row.RestoredFrom != "" {
 		return p, err
 	}

@@ -12,6 +12,7 @@ import (
 	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/manage/submit"
+	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/incremental"
 	"seikan/storage"
@@ -99,4 +100,16 @@ func (s *Service) beganWithOldNames(ctx context.Context, jobID string, same subm
 	}
 	version, _, err := incremental.StoredVersion(ctx, s.Blobs, same.Name, same.File) // the storage may have been copied
 	return slices.ContainsFunc(version.Tables, func(t change.Table) bool { return t.Name == plugin.UnnamedTable }), err
+}
+
+// warnOfOldTargets adds the warnings about kept targets to the events of a run, where its submitter sees them.
+func (s *Service) warnOfOldTargets(ctx context.Context, jobID string, p *plan.Plan) {
+	for _, warning := range p.Warnings {
+		if !errors.Is(warning.Cause, plan.ErrOldTarget) {
+			continue
+		}
+		if err := s.State.AddEvent(ctx, jobID, state.WarningKind, warning.Message+"; "+warning.Help, ""); err != nil {
+			s.Log.Debug("the warning about a kept target was not recorded", "job", jobID, "error", err)
+		}
+	}
 }

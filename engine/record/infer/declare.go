@@ -259,21 +259,6 @@ func (d *declarer) declare(v *value, path, flat string, inFiles record.Type) rec
 	return d.read(path, guess, guess.Type, textvalue.Literal)
 }
 
-// noteMasked adds an entry to MaskedTypes. Values that need a format count as strings.
-func (d *declarer) noteMasked(path string, v *value, guess Type) {
-	if d.MaskedTypes == nil {
-		d.MaskedTypes = map[string]record.Type{}
-	}
-	switch {
-	case d.AllText || !v.isScalar() || guess.Pattern+guess.Decimal+guess.Group+guess.Marker != "":
-		d.MaskedTypes[path] = stringType
-	case guess.decimal != nil:
-		d.MaskedTypes[path] = *guess.decimal
-	default:
-		d.MaskedTypes[path] = guess.Type
-	}
-}
-
 func (d *declarer) isKey(name string) bool {
 	return slices.ContainsFunc(d.Keys, func(key string) bool { return strings.EqualFold(key, name) })
 }

@@ -34,6 +34,11 @@ func TestQueriesOnServers(t *testing.T) {
 					t.Errorf("%s: %v, want %v", options, got, want)
 				}
 			}
+			for _, query := range []string{"id, now() as loaded from t", "count(*) as n from t", "id from t union select 9", "v + 1 as w from (select v from t) x"} {
+				if got := mustSource(t, db, `query = "select `+query+`"`).Tables()[0].Table(); got != "t" {
+					t.Errorf("the rows of select %s are called %s instead of t", query, got)
+				}
+			}
 			for _, column := range []string{"n", "f"} {
 				options := `query = "select * from t", partition_num = 4, partition_column = ` + column
 				if splits, rows := jdbctest.SplitsOf(t, mustSource(t, db, options)), read(t, db, options); len(splits) < 4 || len(rows) != 3 {
