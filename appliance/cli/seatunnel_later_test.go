@@ -8,7 +8,7 @@ import (
 func TestFlagsOfLaterSeaTunnelReleasesStartNoJob(t *testing.T) {
 	h := newHunt(t)
 	h.query("in.db", "CREATE TABLE t (id INTEGER PRIMARY KEY); INSERT INTO t VALUES (1), (2); SELECT 1")
-	h.query("out.db", "CREATE TABLE t (id INTEGER); INSERT INTO t VALUES (41); SELECT 1")
+	h.query("out.db", "CREATE TABLE t (id INTEGER PRIMARY KEY); INSERT INTO t VALUES (41); SELECT 1")
 	h.file("job.conf", `source { Jdbc { url = "jdbc:sqlite:in.db", table_path = t } }
 		sink { Jdbc { url = "jdbc:sqlite:out.db", table = t, generate_sink_sql = true, data_save_mode = DROP_DATA } }`)
 	h.startNode()
