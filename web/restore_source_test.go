@@ -8,6 +8,7 @@ import (
 func TestParametersOfLaterSeaTunnelReleasesStartNoNewJob(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
+	s.Keep(t, savedID)
 	for query, want := range map[string]string{
 		"restoreMode=SAVEPOINT&restoreSourceJobId=5": "job 5 not found",
 		"restoreSourceJobId=5":                       "job 5 not found",

@@ -8,8 +8,11 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/wait"
+	"seikan/db/views"
 )
 
 func TestOnlyNewJobsNameTargetsAfterTheTableOfAQuery(t *testing.T) {
@@ -19,6 +22,7 @@ func TestOnlyNewJobsNameTargetsAfterTheTableOfAQuery(t *testing.T) {
 			t.Parallel()
 			s := newSite(t, testbed.At(t, testbed.Previous))
 			source := s.newDatabase("postgres")
+			source.exec("CREATE TABLE items (id int PRIMARY KEY, name text)")
 			source.exec("INSERT INTO items VALUES (1, 'a')")
 			run := func(job, env string) string {
 				file := s.write(job+".conf", fmt.Sprintf(`env { %s }
@@ -42,6 +46,7 @@ sink { LocalFile { path = "%s/${database_name:none}_${table_name}", tmp_path = %
 			for job, env := range earlier {
 				run(job, env)
 			}
+			upgraded := time.Now()
 			s.program = testbed.Seikan(t)
 			if node != nil {
 				node.stop(syscall.SIGTERM)
@@ -61,6 +66,15 @@ sink { LocalFile { path = "%s/${database_name:none}_${table_name}", tmp_path = %
 				sameRows(t, "the old target of job "+job, s.csvRows(filepath.Join(job, "none_default")), all)
 			}
 			sameRows(t, "the target of the new job", s.csvRows(filepath.Join("new", source.name+"_items")), all)
+			if node == nil {
+				return
+			}
+			for job, want := range map[string]bool{"named": true, s.path("unnamed.conf"): true, "new": false} {
+				wait.For(t, "the history, which outlasts the state, knows whether "+job+" ran before the upgrade", func() bool {
+					ran, err := views.RanBefore(t.Context(), s.path(nodeState, views.File), job, upgraded)
+					return err == nil && ran == want
+				})
+			}
 		})
 	}
 }

@@ -3,6 +3,7 @@
 package postgrescdc
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -114,13 +115,25 @@ func TestACheckWarnsOfTablesThatItAccepts(t *testing.T) {
 	}
 }
 
+// memoryNotes implements plugin.Notes.
+type memoryNotes map[string]string
+
+func (n memoryNotes) Get(_ context.Context, key string) (string, error) { return n[key], nil }
+
+func (n memoryNotes) Set(_ context.Context, key, text string) error {
+	n[key] = text
+	return nil
+}
+
 func TestAPublicationOfTheAdministrator(t *testing.T) {
 	everywhere(t, func(t *testing.T, s *server) {
 		s.exec("CREATE TABLE t (id int PRIMARY KEY)", "CREATE TABLE u (id int PRIMARY KEY)", "INSERT INTO t VALUES (1)", "INSERT INTO u VALUES (3)",
 			"CREATE PUBLICATION shop FOR TABLE t WITH (publish_via_partition_root = true)")
 		reader := s.reader("t, u")
 		const shop, both = ", debezium { publication.name = shop }", "table-names = [t, u]"
-		r := reader.follow(one+shop, nil)
+		job := cdctest.Job
+		job.JobNotes = memoryNotes{}
+		r := cdctest.StartJob(t, job, "Postgres-CDC", reader.block(one+shop), nil)
 		r.Rows(1)
 		s.exec("INSERT INTO t VALUES (2)")
 		same(t, "a change", r.Rows(1), "+I|2")
@@ -131,7 +144,7 @@ func TestAPublicationOfTheAdministrator(t *testing.T) {
 		_, err := cdctest.New(t, cdctest.Job, "Postgres-CDC", reader.block("table-names = [u]"+shop))
 		cdctest.WantError(t, err, `ALTER PUBLICATION "shop" ADD TABLE ONLY "public"."u"`)
 		s.exec("ALTER PUBLICATION shop ADD TABLE u")
-		r = reader.follow(both+shop, saved)
+		r = cdctest.StartJob(t, job, "Postgres-CDC", reader.block(both+shop), saved)
 		same(t, "one more table", r.Rows(1), "+I|3")
 		s.exec("INSERT INTO t VALUES (4)")
 		same(t, "from the same slot", r.Rows(1), "+I|4")
