@@ -34,7 +34,8 @@ func TestQueriesOnServers(t *testing.T) {
 					t.Errorf("%s: %v, want %v", options, got, want)
 				}
 			}
-			for _, query := range []string{"id, now() as loaded from t", "count(*) as n from t", "id from t union select 9", "v + 1 as w from (select v from t) x"} {
+			for _, query := range []string{"id, now() as loaded from t", "count(*) as n from t", "id from t union select 9",
+				"v + 1 as w from (select v from t) x"} {
 				if got := mustSource(t, db, `query = "select `+query+`"`).Tables()[0].Table(); got != "t" {
 					t.Errorf("the rows of select %s are called %s instead of t", query, got)
 				}
