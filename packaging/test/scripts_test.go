@@ -119,6 +119,45 @@ func TestPurgeKeepsEveryKeyOfTheBackups(t *testing.T) {
 	}
 }
 
+// TestPurgeKeepsTheKeysWithoutDailyCopies: the backups that a restore reads are in another directory, or in a bucket.
+func TestPurgeKeepsTheKeysWithoutDailyCopies(t *testing.T) {
+	t.Parallel()
+	h := newHost(t)
+	run(t, h.dir, nil, "sh", "-c", "rm -r var/backups && mkdir -p etc/seikan/instances/a etc/seikan/instances/b etc/seikan/instances/c")
+	for path, text := range map[string]string{
+		"etc/seikan/seikan-cluster.key.old":         "former",
+		"etc/seikan/seatunnel.yaml":                 "seatunnel:\n  seikan:\n    cluster-key-file: own key # renamed\n",
+		"etc/seikan/own key":                        "relative",
+		"etc/seikan/instances/a/seikan-cluster.key": "instance",
+		"etc/seikan/instances/b/seatunnel.yaml":     "seatunnel:\n  seikan: {cluster-key-file: '" + h.dir + "/var/lib/seikan/key'}\n",
+		"var/lib/seikan/key":                        "absolute",
+		"etc/seikan/instances/c/seatunnel.yaml":     "seatunnel:\n  seikan: {cluster-key-file: " + h.dir + "/run/key}\n",
+		"run/key":                                   "outside",
+	} {
+		h.write(path, text)
+	}
+	out, err := h.script("postremove.sh", "purge", "", "test ! -e etc/seikan")
+	if err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	has(t, out, "is saved as "+h.dir+"/var/backups/seikan/seikan-cluster.key")
+	const want = "700 absolute first former instance relative"
+	saved := run(t, h.dir, nil, "sh", "-c", "cd var/backups/seikan && stat -c %a . && sort *.key")
+	if got := strings.Join(strings.Fields(saved), " "); got != want {
+		t.Errorf("the mode of the directory and the saved keys are %q, want %q", got, want)
+	}
+}
+
+func TestPurgeDeletesNothingIfTheKeyCannotBeSaved(t *testing.T) {
+	t.Parallel()
+	h := newHost(t)
+	h.write("bin/cp", "#!/bin/sh\nexit 1\n")
+	if out, err := h.script("postremove.sh", "purge", "", ""); err == nil {
+		t.Errorf("the purge succeeds:\n%s", out)
+	}
+	has(t, read(t, filepath.Join(h.dir, "etc/seikan/seikan-cluster.key")), "first")
+}
+
 // TestUpgradeReadsTheUnitsEnvironmentAsSystemdDoes: values need no quotes there, and are not run.
 func TestUpgradeReadsTheUnitsEnvironmentAsSystemdDoes(t *testing.T) {
 	t.Parallel()
