@@ -193,12 +193,16 @@ func (s *slapd) testLostAccess(t *testing.T) {
 	c := s.company(t)
 	a := c.node()
 	users := map[string]credentials{}
-	for _, name := range []string{"deleted", "disabled", "ungrouped", "demoted", "renamed"} {
+	for _, name := range []string{"deleted", "disabled", "ungrouped", "demoted", "renamed", "expired", "temporary", "permanent"} {
 		s.addUser(t, name, "Data")
 		users[name] = c.withToken(a, c.signInWith(a, name, userSecret, name+" operator"))
 	}
 	c.must(s.admin.Del(ldap.NewDelRequest(dnOf("deleted"), nil)))
 	s.change(t, dnOf("disabled"), (*ldap.ModifyRequest).Add, "pwdAccountLockedTime", "000001010000Z")
+	for name, day := range map[string]string{"expired": "19737", "temporary": "99999", "permanent": "-1"} {
+		s.change(t, dnOf(name), (*ldap.ModifyRequest).Add, "objectClass", "shadowAccount")
+		s.change(t, dnOf(name), (*ldap.ModifyRequest).Add, "shadowExpire", day)
+	}
 	s.change(t, "cn=Data,"+teams, (*ldap.ModifyRequest).Delete, "member", dnOf("ungrouped"))
 	s.change(t, "cn=Data,"+teams, (*ldap.ModifyRequest).Delete, "member", dnOf("demoted"))
 	s.change(t, "cn=staff,"+teams, (*ldap.ModifyRequest).Add, "member", dnOf("demoted"))
@@ -207,11 +211,14 @@ func (s *slapd) testLostAccess(t *testing.T) {
 	c.pass(recheckAfter)
 	for name, want := range map[string]string{
 		"deleted": "nobody", "disabled": "nobody", "ungrouped": "nobody", "demoted": "demoted viewer", "renamed": "renamed operator",
+		"expired": "nobody", "temporary": "temporary operator", "permanent": "permanent operator",
 	} {
 		c.expect(a, users[name], want)
 	}
 	c.expectGroups("demoted", "staff")
 	c.expectEvent(a, state.UserRevoked, `"user":"disabled"`, `"reason":"not_in_directory"`)
+	c.expectEvent(a, state.UserRevoked, `"user":"expired"`, `"reason":"not_in_directory"`)
+	c.signInWith(a, "expired", userSecret, wrongPassword)
 	c.signInWith(a, "married", userSecret, "renamed operator")
 }
 

@@ -20,8 +20,8 @@ const (
 	adPrimaryGroup = "primaryGroupID" // the last part of the group's SID
 )
 
-// expired reports whether an account has reached its end date.
-func expired(entry *ldap.Entry, now time.Time) bool {
+// adExpired reports whether an account of Active Directory has reached its end date.
+func adExpired(entry *ldap.Entry, now time.Time) bool {
 	const unitsPerSecond = 10_000_000
 	const secondsBefore1970 = 11_644_473_600
 	end, err := strconv.ParseInt(entry.GetEqualFoldAttributeValue(adExpires), 10, 64)

@@ -16,6 +16,11 @@ func TestAnAccountExpiresAtItsEndDate(t *testing.T) {
 			t.Errorf("%q: expired is %v", end, got)
 		}
 	}
+	for day, want := range map[string]bool{"-1": false, "0": false, "9223372036854775807": false, "19740": false, "19739": true, "1": true} {
+		if got := expired(ldap.NewEntry("cn=ana", map[string][]string{"shadowExpire": {day}}), now); got != want {
+			t.Errorf("shadowExpire %s: expired is %v", day, got)
+		}
+	}
 }
 
 func TestTheGroupFilterIncludesThePrimaryGroup(t *testing.T) {

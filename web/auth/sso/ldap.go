@@ -118,7 +118,7 @@ func (d *Directory) whyMissing(conn *ldap.Conn, id string) error {
 		bases = append(bases, "dc="+strings.ReplaceAll(domain, ".", ",dc="))
 	}
 	for _, base := range bases {
-		entries, err := search(conn, base, filter, 0, adFlags, adExpires, lockedAt, locked)
+		entries, err := search(conn, base, filter, 0, statusAttributes...)
 		if err != nil && !isHidden(err) {
 			return err
 		}
@@ -133,6 +133,9 @@ func (d *Directory) whyMissing(conn *ldap.Conn, id string) error {
 func isHidden(err error) bool {
 	return ldap.IsErrorAnyOf(err, ldap.LDAPResultNoSuchObject, ldap.LDAPResultReferral, ldap.LDAPResultInsufficientAccessRights)
 }
+
+// statusAttributes are those that inactive reads.
+var statusAttributes = []string{adFlags, adExpires, lockedAt, locked, shadowExpire}
 
 func inactive(entry *ldap.Entry) bool { return disabled(entry) || expired(entry, time.Now()) }
 
@@ -207,7 +210,8 @@ func (d *Directory) dial(ctx context.Context) (*ldap.Conn, error) {
 func (d *Directory) find(conn *ldap.Conn, attribute, value string) (user Identity, dn string, err error) {
 	c := d.config
 	filter := fmt.Sprintf("(&%s(%s=%s))", c.UserFilter, attribute, ldap.EscapeFilter(value))
-	entries, err := search(conn, c.UserBase, filter, 0, c.NameAttribute, c.IDAttribute, adFlags, adExpires, adSID, adPrimaryGroup, lockedAt, locked)
+	attributes := append([]string{c.NameAttribute, c.IDAttribute, adSID, adPrimaryGroup}, statusAttributes...)
+	entries, err := search(conn, c.UserBase, filter, 0, attributes...)
 	if err != nil {
 		return user, "", err
 	}
@@ -269,4 +273,16 @@ func disabled(entry *ldap.Entry) bool {
 	return (err == nil && flags&accountDisable != 0) ||
 		entry.GetEqualFoldAttributeValue(lockedAt) == permanently ||
 		strings.EqualFold(entry.GetEqualFoldAttributeValue(locked), "true")
+}
+
+// shadowExpire is the first day without access, counted from 1970 in UTC. OpenLDAP does not enforce it, not even in a bind.
+const shadowExpire = "shadowExpire"
+
+// expired reports whether an account has reached its end date. A shadowExpire of -1 means never. Systems disagree about 0, so
+// that value revokes nothing either.
+func expired(entry *ldap.Entry, now time.Time) bool {
+	const secondsPerDay = 24 * 60 * 60
+	day, err := strconv.ParseInt(entry.GetEqualFoldAttributeValue(shadowExpire), 10, 64)
+	shadowExpired := err == nil && day > 0 && day <= now.Unix()/secondsPerDay
+	return shadowExpired || adExpired(entry, now)
 }
