@@ -1,6 +1,7 @@
 package member
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -35,10 +36,16 @@ type admissionDelegate struct{ l *List }
 
 // NotifyAlive also keeps a node offline whose streams the port rejects for its release: its packets still arrive.
 func (a admissionDelegate) NotifyAlive(n *memberlist.Node) error {
-	if m, err := decode(n); err == nil && m.Release == "" && release.Expired(m.Version) {
+	if m, err := decode(n); err == nil && m.expired() {
 		return fmt.Errorf("node %s (%s) runs %s, which is older than %s: upgrade it", m.NodeID, m.RaftAddr, m.Version, release.Previous)
 	}
 	return a.checkCluster(n)
+}
+
+// expired reports whether the port rejects the member. Up to 0.3.0, the handshake has only the version, although gossip may have
+// the release. The version of a later release does not count, because a packager may have chosen it.
+func (m Member) expired() bool {
+	return release.Expired(m.Version) && release.Expired(cmp.Or(m.Release, m.Version))
 }
 
 func (a admissionDelegate) checkCluster(n *memberlist.Node) error {
