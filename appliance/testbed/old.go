@@ -13,18 +13,20 @@ import (
 )
 
 // Previous is the commit of the newest release.
-const Previous = "eca912ca"
+const Previous = "7fe7f29b"
 
 // Expired is the commit of the newest release that cannot share a cluster with this program. Nodes recognize it by
 // ExpiredVersion, so it is built with that, as its packages were.
 const (
-	Expired        = "284b0770"
-	ExpiredVersion = "0.2.0"
+	Expired        = "eca912ca"
+	ExpiredVersion = "0.3.0"
 )
 
 // Releases returns the commits whose programs this run upgrades from, newest first: Previous, and in a release check also
 // the older releases.
-func Releases() []string { return seeds.Plus([]string{Previous}, Expired, "001bff20", "031d948") }
+func Releases() []string {
+	return seeds.Plus([]string{Previous}, Expired, "284b0770", "001bff20", "031d948")
+}
 
 // At returns the path of the program built from an earlier commit, which is kept in the user's cache. If the commit is not
 // available, as in a source archive or a shallow clone, the test fails in CI and is skipped elsewhere.

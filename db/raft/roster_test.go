@@ -20,7 +20,7 @@ func joined(t *testing.T, via *testNode, change ...func(*Config)) *testNode {
 	return n.ready(t)
 }
 
-func previousRelease(c *Config) { c.Migrations = migrations.All()[:membersSchema-1] }
+func beforeMembers(c *Config) { c.Migrations = migrations.All()[:membersSchema-1] }
 
 func waitMembers(t *testing.T, all, without int, nodes ...*testNode) {
 	t.Helper()
@@ -68,7 +68,7 @@ func TestAMemberOfAFullClusterWorksWithoutAReplica(t *testing.T) {
 	}
 	waitMembers(t, 6, 1, voters[0], spare, n)
 
-	old := mustOpen(t, t.TempDir(), "127.0.0.1:0", previousRelease)
+	old := mustOpen(t, t.TempDir(), "127.0.0.1:0", beforeMembers)
 	if err := old.Join(soon(t), []string{n.Addr()}, false); err == nil || !strings.Contains(err.Error(), "too old") {
 		t.Errorf("a program that would overlook members joins: %v", err)
 	}
@@ -146,7 +146,7 @@ func TestAFormerReplicaReturnsAndMoves(t *testing.T) {
 func TestReplicasRemainBesideAnOlderProgram(t *testing.T) {
 	t.Parallel()
 	leader := single(t)
-	n := joined(t, leader, previousRelease)
+	n := joined(t, leader, beforeMembers)
 	for range MinReplicas - 1 {
 		n = joined(t, leader)
 	}

@@ -174,24 +174,25 @@ func TestFaultsBeyondTheReplicas(t *testing.T) {
 	})
 }
 
-// TestReplicasRemainUntilTheLastNodeIsUpgraded upgrades six nodes one by one. Afterwards, the previous release cannot join.
-func TestReplicasRemainUntilTheLastNodeIsUpgraded(t *testing.T) {
+// TestAClusterBeyondItsReplicasIsUpgraded upgrades six nodes one by one, beginning with the node that has no replica.
+func TestAClusterBeyondItsReplicasIsUpgraded(t *testing.T) {
 	seeds.Variation(t)
 	upgradingNodes(t, 6, testbed.Previous, fileTarget(), func(s *scene) {
-		for _, n := range s.Nodes {
-			if s.Logged("holds no replica") > 0 {
-				s.t.Fatal("a replica was dropped beside a node of the previous release")
-			}
+		first := s.withoutReplicas()[0]
+		s.becomes(first, newProgram)
+		for _, n := range s.Others(first) {
 			s.becomes(n, newProgram)
 		}
-		n := s.withoutReplicas()[0]
-		n.WaitLogged("holds no replica")
+		s.withoutReplicas()
+	})
+}
+
+// TestAnUpgradeDropsSurplusReplicas stops and upgrades six nodes of 0.3.0, each of which has a replica.
+func TestAnUpgradeDropsSurplusReplicas(t *testing.T) {
+	const beforeBoundedReplicas = "eca912ca"
+	upgradingNodes(t, 6, beforeBoundedReplicas, fileTarget(), func(s *scene) {
+		s.upgradeStopped()
+		s.withoutReplicas()[0].WaitLogged("holds no replica")
 		s.more()
-		n.Stop()
-		n.Wipe()
-		n.Program = oldProgram
-		n.Start()
-		n.WaitLogged("is too old for this cluster")
-		s.becomes(n, newProgram)
 	})
 }

@@ -37,6 +37,18 @@ func (s *scene) becomes(n *testbed.Node, program int) {
 	s.more()
 }
 
+// upgradeStopped stops all nodes, starts them with the current program, and waits until the job commits more rows.
+func (s *scene) upgradeStopped() {
+	s.t.Helper()
+	for _, n := range s.Nodes {
+		n.Stop()
+		n.Program = newProgram
+	}
+	s.StartAll()
+	s.WaitHealthy()
+	s.more()
+}
+
 // upgrading is under for a cluster with old programs, which have no gates. The job is so slow that it would take five minutes,
 // and is restored with a higher read limit after the upgrade.
 func upgrading(t *testing.T, commit string, to Target, upgrade func(*scene)) {
@@ -79,15 +91,7 @@ func TestAStoppedClusterIsUpgradedFromAnyRelease(t *testing.T) {
 	t.Parallel()
 	for _, release := range testbed.Releases() {
 		t.Run(release, func(t *testing.T) {
-			upgrading(t, release, fileTarget(), func(s *scene) {
-				for _, n := range s.Nodes {
-					n.Stop()
-					n.Program = newProgram
-				}
-				s.StartAll()
-				s.WaitHealthy()
-				s.more()
-			})
+			upgrading(t, release, fileTarget(), (*scene).upgradeStopped)
 		})
 	}
 }

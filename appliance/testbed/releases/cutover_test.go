@@ -3,6 +3,7 @@
 package releases
 
 import (
+	"strings"
 	"syscall"
 	"testing"
 
@@ -67,6 +68,35 @@ func TestAnInterruptedCutoverIsUndoneAndRepeated(t *testing.T) {
 		current.stop(syscall.SIGINT)
 		s.run(append(follow, "--cutover", "--verify")...)
 		checkCutOver(t, source, target)
+	})
+}
+
+// Up to 0.4.0, only the local state records a cutover, under the addresses of the copy.
+func TestAFinishedCutoverProtectsItsTarget(t *testing.T) {
+	t.Parallel()
+	eachRelease(t, sinceCutovers, func(t *testing.T, s *site) {
+		source, target := newShop(s)
+		follow := func(flags ...string) []string {
+			return append([]string{"copy", source.address(), target.address(), "--follow"}, flags...)
+		}
+		s.run(follow("--cutover")...)
+		target.exec("INSERT INTO items (name) VALUES ('new'); UPDATE items SET name = 'changed' WHERE id = 1")
+		written := target.rows("TABLE items")
+
+		s.program = testbed.Seikan(t)
+		for _, c := range []struct {
+			name    string
+			command []string
+			code    int
+		}{
+			{"the same copy", follow(), 1},
+			{"the same cutover", follow("--cutover"), 0},
+		} {
+			if r := s.try("", c.command...); r.code != c.code || !strings.Contains(r.stderr, "was cut over") {
+				t.Errorf("%s: exit code %d, expected %d and a message about the cutover\n%s", c.name, r.code, c.code, r.stderr)
+			}
+			sameRows(t, "the target after "+c.name, target.rows("TABLE items"), written)
+		}
 	})
 }
 

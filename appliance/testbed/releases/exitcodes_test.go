@@ -26,6 +26,7 @@ sink { LocalFile { path = out, tmp_path = tmp, file_format_type = csv } }`
 	s.write("good.conf", copyOf(s.write("good.csv", "1\n")))
 	s.write("failing.conf", copyOf(s.write("bad.csv", "one\n")))
 	s.write("invalid.conf", "env {}\nsource { Nothing {} }\nsink { Console {} }")
+	s.write("foreign/notes.csv", "2\n")
 	s.write("endless.json", fakeJob("STREAMING"))
 	return s
 }
@@ -70,6 +71,9 @@ func TestExitCodesOfLocalCommands(t *testing.T) {
 		{"connection remove db", 0},
 		{"connection remove db", 5},
 		{"copy sqlite:none.db sqlite:copy.db", 3},
+		{"copy good.csv sqlite:pair.db/numbers", 0},
+		{"verify good.csv sqlite:pair.db/numbers", 0},
+		{"copy good.csv foreign/ --format csv --replace", 2},
 		{"jobs resync 9 items --yes", 5},
 		{"seatunnel.sh -m local -c good.conf", 0},
 		{"verify good.conf", 1}, // the row was written twice

@@ -54,11 +54,16 @@ func TestLedgerResumesInTheMiddleOfATable(t *testing.T) {
 
 var ledgerDDL = regexp.MustCompile(`(?s)CREATE TABLE.*?\n +\)[^\n]*`)
 
-func recordLedger(s *site, product, file string) {
+// createItems fills the table items of source.db.
+func createItems(s *site) {
 	source := s.sqlite("source.db")
 	source.exec("CREATE TABLE items (id INTEGER PRIMARY KEY, name TEXT)")
 	source.exec("INSERT INTO items VALUES " + strings.Join(numbered("(%d, 'row %[1]d')", 1, ledgerRows), ", "))
 	must(s.t, source.Close())
+}
+
+func recordLedger(s *site, product, file string) {
+	createItems(s)
 	target := s.newDatabase(product)
 	target.exec(ledgerTarget)
 	conf := writeLedgerJob(s, target, "read_limit.rows_per_second = 500")

@@ -3,7 +3,9 @@
 package releases
 
 import (
+	"compress/gzip"
 	"fmt"
+	"io"
 	"strings"
 	"syscall"
 	"testing"
@@ -12,7 +14,7 @@ import (
 )
 
 // masksSample has these jobs both locally and on a stopped node, each of which has generated its own hash key. All of them mask
-// the column by which they read, so their checkpoints and cursors have values of it.
+// the column by which they read, so their checkpoints and cursors have values of it. Since 0.4.0, both are sealed.
 //
 //   - expected has copied all people.
 //   - by_id and by_born are incremental, and have copied the first half.
@@ -99,5 +101,26 @@ func recordMasks(local *site, file string) {
 		}
 	}
 	server.stop(syscall.SIGTERM)
+	requireSealed(local, "checkpoints")
+	requireSealed(local, localCheckpoints)
 	local.pack(file, homeDir)
+}
+
+// requireSealed ends the test unless a checkpoint storage has a sealed checkpoint of job 701, and sealed cursors.
+func requireSealed(s *site, storage string) {
+	s.t.Helper()
+	s.requireManifest(storage, "701", sealedManifest)
+	sealed := 0
+	for _, name := range s.glob(storage + "/seikan-delivered/*/parts/*") {
+		part, err := gzip.NewReader(strings.NewReader(s.read(name)))
+		must(s.t, err)
+		text, err := io.ReadAll(part)
+		must(s.t, err)
+		if strings.HasPrefix(string(text), "seikan delivered 2\n") {
+			sealed++
+		}
+	}
+	if sealed < len(maskedCursors) {
+		s.t.Fatalf("%s has %d sealed cursors, expected %d", storage, sealed, len(maskedCursors))
+	}
 }

@@ -18,6 +18,7 @@ const (
 	sinceCDC        = "001bff20"
 	sinceConnectors = "284b0770"
 	sinceCutovers   = "eca912ca"
+	sinceSwaps      = "7fe7f29b"
 )
 
 // beforeNativeTypes is the last release without native types, default keys, and cursors that belong to their targets.
@@ -67,6 +68,8 @@ func TestRecord(t *testing.T) {
 	record(reportsSample, recordReports)
 	record(triggersSample, recordTriggerSettings)
 	record(accessSample, recordAccess)
+	record(sharedSample, recordShared)
+	record(lateKeySample, recordLateKey)
 	for name, target := range storedTargets {
 		record(targetSample(name), func(s *site, file string) { recordTarget(s, target(s), file) })
 	}
@@ -101,17 +104,25 @@ func eachRelease(t *testing.T, oldest string, check func(t *testing.T, s *site))
 	}
 }
 
-// repeatedSamples are, by release, those in which a connector's state has the same format as in the next release. They are left
-// to the release check. The engine's part of their checkpoints is also in stateSample, which every run opens for all releases.
+// repeatedSamples are, by release, those whose subject has the same format as in the next release. They are left to the release
+// check. The engine's part of their state is also in stateSample, which every run opens for all releases.
 var repeatedSamples = map[string][]string{
 	"001bff20": {ledgerSample("mysql"), ledgerSample("postgres")},
-	"284b0770": {
-		ledgerSample("mysql"), ledgerSample("postgres"), ledgerSample("sqlite"), bridgeSample,
-		loadSample("clickhouse-inserted"), loadSample("doris"), loadSample("starrocks"),
-		icebergSample("append"), icebergSample("upsert"),
-		sourceSample("clickhouse"), sourceSample("doris"), sourceSample("iceberg"), sourceSample("influxdb"),
-		sourceSample("rabbitmq"), sourceSample("redis"), sourceSample("starrocks"),
-	},
+	"284b0770": unchangedConnectors,
+	"eca912ca": slices.Concat(unchangedConnectors, []string{
+		loadSample("clickhouse-intent"), sourceSample("http"),
+		targetSample("clickhouse"), targetSample("iceberg"), targetSample("mongodb"), targetSample("postgres"),
+		accessSample, clusterSample, cursorsSample, incrementalSample, triggersSample,
+	}),
+}
+
+// unchangedConnectors are the samples of connectors whose state has had one format since 0.2.0.
+var unchangedConnectors = []string{
+	ledgerSample("mysql"), ledgerSample("postgres"), ledgerSample("sqlite"), bridgeSample,
+	loadSample("clickhouse-inserted"), loadSample("doris"), loadSample("starrocks"),
+	icebergSample("append"), icebergSample("upsert"),
+	sourceSample("clickhouse"), sourceSample("doris"), sourceSample("iceberg"), sourceSample("influxdb"),
+	sourceSample("rabbitmq"), sourceSample("redis"), sourceSample("starrocks"),
 }
 
 // eachSample runs check in parallel for each release that has the sample.

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -28,6 +29,8 @@ const (
 	homeDir    = "node-home" // SEATUNNEL_HOME
 	nodeState  = "node"      // state directory of the node
 	localState = "local"     // state directory of seikan run
+
+	localCheckpoints = localState + "/checkpoints"
 )
 
 // siteDir is an absolute path that leads each command to its site. It is for paths that a sample stores, such as that of an
@@ -107,6 +110,16 @@ func (s *site) read(name string) string {
 func (s *site) exists(name string) bool {
 	_, err := os.Stat(s.path(name))
 	return err == nil
+}
+
+// glob returns the names of the files that match a pattern. It ends the test if there are none.
+func (s *site) glob(pattern string) []string {
+	s.t.Helper()
+	names, err := fs.Glob(os.DirFS(s.dir), pattern)
+	if len(names) == 0 {
+		s.t.Fatalf("no file matches %s: %v", pattern, err)
+	}
+	return names
 }
 
 // storedName returns a name for something on a shared server. A sample keeps it, because its checkpoints have it.

@@ -5,7 +5,6 @@ package releases
 import (
 	"encoding/json"
 	"fmt"
-	"io/fs"
 	"os"
 	"slices"
 	"strconv"
@@ -97,10 +96,7 @@ var enumeratedSources = map[string]func(*site) string{
 
 func recordEnumeration(s *site, source, file string) {
 	interruptSource(s, source, "parallelism = 2")
-	manifests, err := fs.Glob(os.DirFS(s.dir), localState+"/checkpoints/seikan/501/1/*.manifest")
-	must(s.t, err)
-	stored := s.read(slices.Max(manifests))
-	_, body, _ := strings.Cut(stored, `"enumeration":`)
+	_, body, _ := strings.Cut(s.newestManifest(localCheckpoints, "501"), `"enumeration":`)
 	var enumeration json.RawMessage
 	must(s.t, json.NewDecoder(strings.NewReader(body)).Decode(&enumeration))
 	must(s.t, os.WriteFile(file, append(enumeration, '\n'), 0o644))

@@ -96,14 +96,21 @@ func storedInPostgres(s *site) storedTarget {
 	db := s.newDatabase("postgres")
 	return storedTarget{
 		url:  db.address() + "/items",
-		dump: func() string { return client(s.t, exec.Command("pg_dump", "--no-owner", db.address())) },
-		load: func(dump string) {
-			psql := exec.Command("psql", "-X", "-v", "ON_ERROR_STOP=1", db.address())
-			psql.Stdin = strings.NewReader(dump)
-			client(s.t, psql)
-		},
-		ids: func() []string { return db.rows("SELECT id FROM items") },
+		dump: db.pgDump,
+		load: db.pgLoad,
+		ids:  func() []string { return db.rows("SELECT id FROM items") },
 	}
+}
+
+// pgDump returns a PostgreSQL database as a script for pgLoad.
+func (d *database) pgDump() string {
+	return client(d.t, exec.Command("pg_dump", "--no-owner", d.address()))
+}
+
+func (d *database) pgLoad(dump string) {
+	psql := exec.Command("psql", "-X", "-v", "ON_ERROR_STOP=1", d.address())
+	psql.Stdin = strings.NewReader(dump)
+	client(d.t, psql)
 }
 
 func storedInMongoDB(s *site) storedTarget {
