@@ -69,6 +69,12 @@ func (j *Jobs) MarkOutOfSync(ctx context.Context, jobID string, pipeline, attemp
 	if err != nil || rows[0].number() != 0 {
 		return err
 	}
+	return j.RenewOutOfSync(ctx, jobID, pipeline, attempt, table, reason)
+}
+
+// RenewOutOfSync is MarkOutOfSync regardless of how the table is listed.
+func (j *Jobs) RenewOutOfSync(ctx context.Context, jobID string, pipeline, attempt int64, table, reason string) error {
+	change := RequestChange{Reason: reason, Leftover: reason}
 	return j.ReplaceTableRequests(ctx, jobID, pipeline, attempt, nil, []TableRequest{{Table: table, Change: change}})
 }
 

@@ -84,6 +84,8 @@ type Job struct {
 	// transform has PrintsSentinels, and no transform on the way has RefusesSentinels. record.SentinelAt recognizes the
 	// values. The engine replaces or rejects them before any writer gets them.
 	Sentinels bool
+	// Inherited is set for a source that reads back what a sink has written.
+	Inherited InheritedRows
 	// Reserve claims for a source what it cannot share, such as a replication slot. It returns false if another source
 	// of the job has done so. It may be nil.
 	Reserve func(resource string) bool

@@ -102,7 +102,19 @@ type ReadBackConfig struct {
 	OtherFields string
 	// Zone is the time zone in which the sink converts between instants and local times; nil for UTC.
 	Zone *time.Location
+	// Inherited is Job.Inherited for the source.
+	Inherited InheritedRows
 }
+
+// InheritedRows says which rows of inheriting tables a source reads as those of their parent.
+type InheritedRows uint8
+
+// The choices of inherited rows.
+const (
+	AllInheritedRows InheritedRows = iota // all, unless the source also reads those tables
+	RoutedRows                            // all if the parent stores its inserted rows in those tables, otherwise none
+	NoInheritedRows
+)
 
 // ZoneKeeper is a Sink that writes the instants of some columns as local times, depending on what its target has.
 type ZoneKeeper interface {

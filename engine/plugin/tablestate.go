@@ -135,6 +135,11 @@ type Clearer interface {
 	Clearable() string
 	// SwapObstacle returns why a staging table cannot take the place of the target now. It changes nothing.
 	SwapObstacle(ctx context.Context) (Obstacle, error)
+	// ForeignColumns returns the columns of the target that the planned input lacks, and whose values a swap may lose.
+	ForeignColumns(ctx context.Context) ([]string, error)
+	// SwapKeepsRows reports whether each row of the target equals one that a pass has staged. It returns false if the sink cannot
+	// tell. task is any task of the job.
+	SwapKeepsRows(ctx context.Context, task Task, pass int) (bool, error)
 }
 
 // ClearableNames returns Clearable for each of some targets.

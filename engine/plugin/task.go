@@ -71,7 +71,8 @@ type Task struct {
 	Requests func() []TableRequest
 	// OutOfSync tells a source with the trait Resyncs that the target of a writer's input table differs from the source
 	// until a resync. Its effect outlasts a restart once it has returned. It may be nil.
-	OutOfSync func(ctx context.Context, table, reason string) error
+	// renew is for the result of a record.TableAction: the table may still be listed as out of sync, but no longer is for the source.
+	OutOfSync func(ctx context.Context, table, reason string, renew bool) error
 	// Conceal is nil unless the plugin sees values that a Masker hides. The engine then removes them from its rejected rows, errors,
 	// differences and log records. See Reason for an error that the plugin keeps.
 	Conceal func(error) error

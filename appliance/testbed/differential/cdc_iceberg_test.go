@@ -42,10 +42,29 @@ func TestChangesArriveInIceberg(t *testing.T) {
 		t.Parallel()
 		swapKeyless(t, "postgres", target(t, "", ""), []string{"iceberg.committed", "swap.read", "switch.before"})
 	})
+	t.Run("swap_beside_foreign_column", func(t *testing.T) {
+		t.Parallel()
+		keepForeignColumn(t, target(t, "", ""))
+	})
 	t.Run("renamed_with_uncommitted_work", func(t *testing.T) {
 		t.Parallel()
 		renameBeforeCommit(t, newServer(t, "postgres", "renamed"), target(t, "", ""))
 	})
+}
+
+// keepForeignColumn truncates two tables without a key. The target of one has a column that the job does not write.
+func keepForeignColumn(t *testing.T, to server) {
+	r := newSwapRun(t, "postgres", "CREATE TABLE labeled (n int, label text); CREATE TABLE own (n int)", to.url())
+	r.Must(r.Run("copy", r.from.url(), to.url()))
+	r.from.run(t, `ALTER TABLE labeled DROP label, REPLICA IDENTITY FULL; ALTER TABLE own REPLICA IDENTITY FULL;
+		INSERT INTO labeled VALUES (1); INSERT INTO own VALUES (1)`)
+	r.start()
+	r.shows("labeled: following")
+	r.from.run(t, "TRUNCATE labeled, own; INSERT INTO own VALUES (2)")
+	r.equals(to, "own")
+	r.shows("labeled: out of sync")
+	r.Must(hasNumbers(to, "labeled", "1"))
+	r.stop(r.running)
 }
 
 // renameBeforeCommit kills a mirror whose checkpoint has uncommitted rows of a table, renames the table, and restores the job.

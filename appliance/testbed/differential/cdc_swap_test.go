@@ -135,7 +135,7 @@ func TestADatabaseSwapsATableWithoutAKey(t *testing.T) {
 // swapOnlyOwnTargets changes tables whose targets are the job's own, have or get a foreign row, or feed a materialized view.
 func swapOnlyOwnTargets(t *testing.T, to clickHouse) {
 	script := ""
-	for _, table := range []string{"own", "filled", "viewed", "joined", "replaced"} {
+	for _, table := range []string{"own", "filled", "viewed", "joined", "replaced", "labeled", "doubted"} {
 		script += fmt.Sprintf("CREATE TABLE %s AS SELECT 1 n; ALTER TABLE %[1]s REPLICA IDENTITY FULL;", table)
 	}
 	r := newSwapRun(t, "postgres", script, to.url())
@@ -147,16 +147,22 @@ func swapOnlyOwnTargets(t *testing.T, to clickHouse) {
 	r.shows("own: following")
 	_, err = to.try("CREATE MATERIALIZED VIEW seen ENGINE = Log AS SELECT n FROM viewed")
 	r.Must(err)
+	_, err = to.try(`ALTER TABLE own ADD COLUMN unused Nullable(String), ADD COLUMN derived Nullable(Int64) DEFAULT n + 1
+		ALTER TABLE labeled ADD COLUMN label String
+		ALTER TABLE labeled UPDATE label = 'checked' WHERE 1 SETTINGS mutations_sync = 1`)
+	r.Must(err)
 	r.from.run(t, "INSERT INTO joined VALUES (3); INSERT INTO replaced VALUES (3)")
 	r.equals(to, "joined")
 	r.equals(to, "replaced")
 	_, err = to.try("INSERT INTO joined VALUES (9)\nTRUNCATE TABLE replaced\nINSERT INTO replaced VALUES (9)")
 	r.Must(err)
 	r.from.run(t, `BEGIN; UPDATE filled SET n = 2; UPDATE viewed SET n = 2; UPDATE own SET n = 2;
-		UPDATE joined SET n = 2; DELETE FROM replaced; COMMIT`)
+		UPDATE joined SET n = 2; UPDATE labeled SET n = 2; DELETE FROM replaced; COMMIT`)
 	r.equals(to, "own")
 	r.shows("filled: out of sync")
 	r.shows("viewed: out of sync")
+	r.shows("labeled: out of sync")
+	r.Must(hasNumbers(to, "labeled WHERE label = 'checked'", "1"))
 	r.Must(cmp.Or(hasNumbers(to, "filled", "1 9"), hasNumbers(to, "viewed", "1")))
 	r.Fails("cannot be resynced", r.resync("viewed"))
 	r.Must(r.resync("filled"))
@@ -182,11 +188,15 @@ func swapOnlyOwnTargets(t *testing.T, to clickHouse) {
 	r.shows("joined: following")     // a stop leaves no doubt
 	r.Must(r.running.Process.Kill()) // no checkpoint has the last inserts
 	_ = r.running.Wait()
+	r.from.run(t, "INSERT INTO doubted VALUES (2)") // the job cannot know that it has not written this row before
+	_, err = to.try("INSERT INTO doubted VALUES (9)")
+	r.Must(err)
 	r.start()
 	r.shows("joined: out of sync")
 	r.equals(to, "own")
 	r.shows("own: following")
-	r.Must(hasNumbers(to, "joined", "2 2 4 4 9"))
+	r.shows("doubted: out of sync")
+	r.Must(cmp.Or(hasNumbers(to, "joined", "2 2 4 4 9"), hasNumbers(to, "doubted", "1 2 9")))
 	if tables, err := to.try("SHOW TABLES LIKE '%seikan%'"); tables != "" || err != nil {
 		t.Errorf("staging tables are left: %q, %v", tables, err)
 	}
@@ -266,6 +276,21 @@ func swapIndexes(t *testing.T, to store) {
 		TRUNCATE places; INSERT INTO places (id, d) VALUES (9, 'z'); COMMIT`)
 	equal("places")
 	r.from.run(t, "ALTER TABLE visits ALTER n TYPE text; INSERT INTO visits VALUES ('x'), ('x')")
+	equal("visits")
+	r.from.run(t, "ALTER TABLE visits RENAME n TO page; INSERT INTO visits VALUES ('v')")
+	wait.For(t, "the index has the new field", func() bool { return strings.Contains(curl("/visits/_mapping"), "page") })
+	r.from.run(t, "TRUNCATE visits; INSERT INTO visits VALUES ('w')") // the old field is the job's own
+	equal("visits")
+	curl("/visits/_refresh", "-X", "POST")
+	_, id, _ := strings.Cut(curl("/visits/_search"), `"_id":"`)
+	id, _, _ = strings.Cut(id, `"`)
+	curl("/visits/_update/"+id+"?refresh", "-d", `{"doc": {"label": "checked"}}`)
+	r.from.run(t, "TRUNCATE visits; INSERT INTO visits VALUES ('y')")
+	r.shows("visits: out of sync")
+	if found := curl("/visits/_search"); !strings.Contains(found, "checked") {
+		t.Errorf("a swap has erased the user's field: %s", found)
+	}
+	r.Must(r.resync("visits"))
 	equal("visits")
 	r.stop(r.running)
 	r.Must(r.Run(append(r.command, "--cutover")...))

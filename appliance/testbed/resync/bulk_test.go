@@ -173,3 +173,30 @@ func TestATruncateDoesNotCascadeInTheTarget(t *testing.T) {
 	j.seikan("jobs", "resync", "resync", "users", "--yes")
 	j.equal("SELECT * FROM users, logins")
 }
+
+func TestAMirrorKeepsTheRowsThatAnOutsideTableRefersTo(t *testing.T) {
+	eachWay(t, "mysql", func(j *job) {
+		j.source.run(users + "INSERT INTO users VALUES (1, 'a')")
+		j.target.run(users + `CREATE TABLE notes (id int, FOREIGN KEY (id) REFERENCES users (id) ON DELETE CASCADE);
+INSERT INTO users VALUES (2, 'b'), (3, 'c'); INSERT INTO notes VALUES (2)`)
+		j.tables, j.env = "users", "mirror = true"
+		j.start()
+		if line := j.state("users", "out of sync"); !strings.Contains(line, "notes") {
+			j.t.Errorf("the state does not name the outside table: %s", line)
+		}
+		j.has("SELECT id FROM users ORDER BY id", "1, 2")
+		j.source.run("TRUNCATE users; INSERT INTO users VALUES (4, 'd')")
+		j.has("SELECT id FROM users ORDER BY id; SELECT id FROM notes", "2, 4, 2")
+		j.await("the TRUNCATE marks the table again", func() string {
+			if n := strings.Count(j.log(), "the table is out of sync"); n < 2 {
+				return fmt.Sprint(n, " warnings")
+			}
+			return ""
+		})
+		j.target.run("DELETE FROM notes")
+		j.seikan("jobs", "resync", "resync", "users", "--yes")
+		j.equal("SELECT * FROM users")
+		j.state("users", "following")
+		j.hasNoKeyTables()
+	})
+}

@@ -46,6 +46,8 @@ type meta struct {
 	Instants []string `json:"seikan_instants,omitzero"`
 	// Outdated lists the fields whose columns have another type by now, see swap.go.
 	Outdated []string `json:"seikan_outdated,omitempty"`
+	// Former lists the fields whose columns the source has dropped or renamed, so that a swap may remove them.
+	Former []string `json:"seikan_former,omitempty"`
 	// Copy indicates that the sink created the index as a copy of another, with encoding.whole.
 	Copy bool `json:"seikan_copy,omitempty"`
 }

@@ -101,6 +101,12 @@ func (s *sink) alter(ctx context.Context, task plugin.Task, change *record.Schem
 	existing := field{Properties: present.Properties}
 	outdated := t.outdatedFields(present, wanted)
 	wanted.Meta.Outdated = present.Meta.Outdated
+	wanted.Meta.Former = present.Meta.Former
+	for _, recorded := range present.Meta.Columns {
+		if name := recorded[0]; t.table.Index(name) < 0 && !slices.Contains(wanted.Meta.Former, name) {
+			wanted.Meta.Former = append(wanted.Meta.Former, name)
+		}
+	}
 	for _, c := range change.Changes { // the user may have chosen the types of other fields
 		if name := c.Column.Name; outdated[name] != "" && !slices.Contains(wanted.Meta.Outdated, name) {
 			wanted.Meta.Outdated = append(wanted.Meta.Outdated, name)

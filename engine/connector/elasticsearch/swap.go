@@ -3,6 +3,7 @@ package elasticsearch
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -24,6 +25,49 @@ func (s *sink) Clearable() string {
 	}
 	return s.Server + "/" + s.Name
 }
+
+// ForeignColumns implements plugin.Clearer. It finds only mapped fields.
+func (s *sink) ForeignColumns(ctx context.Context) (names []string, _ error) {
+	t := s.target
+	m, err := t.mappingOf(ctx, s.Name)
+	if err != nil {
+		return nil, err
+	}
+	own := slices.Concat(t.table.Names(), m.Meta.Former)
+	for _, name := range slices.Sorted(maps.Keys(m.Properties)) {
+		if slices.ContainsFunc(own, func(column string) bool { return column == name || strings.HasPrefix(column, name+".") }) {
+			continue
+		}
+		found, err := t.hasValues(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		if found {
+			names = append(names, name)
+		}
+	}
+	return names, nil
+}
+
+// hasValues reports whether a document stores a field. The server derives an alias or the target of copy_to from other fields.
+func (t *target) hasValues(ctx context.Context, name string) (bool, error) {
+	if err := t.refreshAll(ctx, t.name); err != nil {
+		return false, err
+	}
+	var result struct {
+		Hits struct {
+			Hits []struct {
+				Source map[string]json.RawMessage `json:"_source"`
+			}
+		}
+	}
+	search := object{"size": 1, "_source": []string{name}, "query": object{"exists": object{"field": name}}}
+	err := t.call(ctx, "POST", indexPath(t.name)+"/_search?allow_partial_search_results=false", search, &result)
+	return len(result.Hits.Hits) > 0 && len(result.Hits.Hits[0].Source) > 0, err
+}
+
+// SwapKeepsRows implements plugin.Clearer. The server cannot compare two indexes.
+func (*sink) SwapKeepsRows(context.Context, plugin.Task, int) (bool, error) { return false, nil }
 
 // createAliased creates the first index behind the name of the target. It reports false if the name must be an index, because
 // of an index template or the user's privileges.

@@ -135,6 +135,23 @@ func (s *sink) SwapObstacle(ctx context.Context) (plugin.Obstacle, error) {
 	return plugin.Obstacle{}, err
 }
 
+// ForeignColumns implements plugin.Clearer. It does not look at the values.
+func (s *sink) ForeignColumns(ctx context.Context) (names []string, _ error) {
+	t, err := s.load(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range t.Schema().Fields() {
+		if findName(s.opts, s.input.Names(), f.Name) < 0 {
+			names = append(names, f.Name)
+		}
+	}
+	return names, nil
+}
+
+// SwapKeepsRows implements plugin.Clearer. The sink commits each row once, so the count tells enough.
+func (*sink) SwapKeepsRows(context.Context, plugin.Task, int) (bool, error) { return false, nil }
+
 func (p pass) discard(changes []table.Changes) {
 	for _, c := range changes {
 		if c.Log != nil {

@@ -286,6 +286,7 @@ func openTarget(
 	logical, system := logicalOf(from, input, st.Derivation)
 	common.Parallelism = 1
 	common.TargetSystem = system
+	common.Inherited = w.Inherited
 	if slices.ContainsFunc(input.Columns, isTextNumeral) {
 		common.ReadsNumeral = func(record.TablePath, string) bool { return true }
 	}

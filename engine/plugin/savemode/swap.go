@@ -70,6 +70,9 @@ func (w Switcher) SwapName(ctx context.Context, task plugin.Task, pass int) (str
 	return name, err
 }
 
+// PassName is SwapName for a pass that is known to be a swap. task is any task of the job.
+func (w Switcher) PassName(task plugin.Task, pass int) string { return w.stager.swapName(task, pass) }
+
 func (g *stager) swapName(task plugin.Task, pass int) string {
 	return fmt.Sprintf("%s%.4x", g.target.StagingPrefix(), sha256.Sum256(fmt.Appendln(nil, task.JobID, pass)))
 }

@@ -62,15 +62,19 @@ func (e Environment) WatchRequests(ctx context.Context, p *plan.Plan, t plugin.T
 }
 
 // OutOfSync returns plugin.Task.OutOfSync for a task of the pipeline that t identifies.
-func (e Environment) OutOfSync(p *plan.Plan, t plugin.Task) func(ctx context.Context, table, reason string) error {
+func (e Environment) OutOfSync(p *plan.Plan, t plugin.Task) func(ctx context.Context, table, reason string, renew bool) error {
 	pipeline := p.Pipelines[t.Pipeline-1]
 	if !pipeline.Source.Source.Traits().Resyncs || !p.Has(release.JobChanges) {
 		return nil
 	}
-	return func(ctx context.Context, table, reason string) error {
+	return func(ctx context.Context, table, reason string, renew bool) error {
+		mark := e.Jobs.MarkOutOfSync
+		if renew {
+			mark = e.Jobs.RenewOutOfSync
+		}
 		for _, sink := range pipeline.Sinks {
 			for _, origin := range pipeline.Origins(sink.Inputs, table) {
-				if err := e.Jobs.MarkOutOfSync(ctx, t.JobID, int64(t.Pipeline), t.Attempt, origin, reason); err != nil {
+				if err := mark(ctx, t.JobID, int64(t.Pipeline), t.Attempt, origin, reason); err != nil {
 					return fmt.Errorf("mark table %s as out of sync: %w", origin, err)
 				}
 			}

@@ -22,6 +22,14 @@ type appendingTarget struct {
 	plugin.Clearer
 	name, obstacle string
 	rows           int64
+	columns        []string
+	staged         bool
+}
+
+func (a appendingTarget) ForeignColumns(context.Context) ([]string, error) { return a.columns, nil }
+
+func (a appendingTarget) SwapKeepsRows(context.Context, plugin.Task, int) (bool, error) {
+	return a.staged, nil
 }
 
 func (a appendingTarget) CountRows(context.Context) (int64, error) { return a.rows, nil }
@@ -79,26 +87,35 @@ func TestOnlyAMirrorSwapsAnAppendedTableThatItOwns(t *testing.T) {
 }
 
 func TestASwapEndsOnlyIfTheJobExplainsTheRowsOfTheTarget(t *testing.T) {
-	for sent, ends := range map[tally]bool{
-		{}:                      false,
-		{Min: 3, Max: 3}:        true,
-		{Min: 2, Max: 2}:        false,
-		{Min: 2, Max: 4}:        true,
-		{Min: 4, Max: 4}:        false,
-		{Waived: true}:          true,
-		{Partial: true}:         false,
-		{Partial: true, Max: 1}: true,
+	for name, c := range map[string]struct {
+		sent         tally
+		columns      []string
+		staged, ends bool
+	}{
+		"nothing sent":      {},
+		"exact":             {sent: tally{Min: 3, Max: 3}, ends: true},
+		"too many":          {sent: tally{Min: 2, Max: 2}, staged: true},
+		"too few":           {sent: tally{Min: 4, Max: 4}},
+		"in doubt":          {sent: tally{Min: 2, Max: 4}},
+		"in doubt, staged":  {sent: tally{Min: 2, Max: 4}, staged: true, ends: true},
+		"in doubt, exact":   {sent: tally{Min: 3, Max: 4}, ends: true},
+		"partial":           {sent: tally{Partial: true, Max: 1}},
+		"partial, staged":   {sent: tally{Partial: true, Max: 1}, staged: true, ends: true},
+		"partial, too many": {sent: tally{Partial: true}, staged: true},
+		"foreign column":    {sent: tally{Min: 3, Max: 3}, columns: []string{"label"}},
+		"requested":         {sent: tally{Waived: true}, columns: []string{"label"}, ends: true},
 	} {
+		sent, ends := c.sent, c.ends
 		next := &section{Tables: []*record.Schema{named("t")}, States: tableStates{"t": {Pass: 1, Prune: true, Swap: "a", Cause: "c"}}}
 		e := restored(t, progress{Tables: next.Tables, Owned: map[string]string{"t": "a"}, Sent: tallies{"t": sent}})
 		e.source = NewSource(Config{Database: exactLog{}, Capture: moreCapture{}, Mirror: true, FollowsKeyless: true,
 			Has: func(release.Feature) bool { return true }}).(*source)
-		e.task = e.task.WithTargets(oneTarget{e.task.Targets(), appendingTarget{name: "a", rows: 3}})
+		e.task = e.task.WithTargets(oneTarget{e.task.Targets(), appendingTarget{name: "a", rows: 3, columns: c.columns, staged: c.staged}})
 		e.Reading = []string{"t"}
 		e.Read = []plugin.Split{{Table: "t", At: record.Position{Rows: 2}}}
 		err := e.reviewLoads(t.Context(), next)
 		if s := next.States["t"]; err != nil || (s.Pass != 0) != ends || (s.Differs == "") != ends || !e.offersSwap("t") {
-			t.Errorf("%+v: %+v, %v", sent, s, err)
+			t.Errorf("%s: the swap should end: %t, but the state is %+v, %v", name, ends, s, err)
 		}
 	}
 }

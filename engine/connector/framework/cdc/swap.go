@@ -154,7 +154,7 @@ func (e *enumerator) reviewOwnership(ctx context.Context, next *section, in inci
 	if mayReload := in.Effect != 0 || in.Missing; able && requested {
 		e.Sent.set(name, tally{Waived: true})
 	} else if able && mayReload {
-		able, err = e.explains(ctx, name, e.Sent[name].beforeLoad())
+		able, err = e.mayBeginSwap(ctx, name)
 	}
 	if able {
 		e.own(name)
@@ -182,7 +182,7 @@ func (e *enumerator) reviewLoads(ctx context.Context, next *section) error {
 		loaded := e.loadedRows(name)
 		able, err := e.canSwap(ctx, name)
 		if able && swapping {
-			able, err = e.explains(ctx, name, e.Sent[name].afterLoad(loaded))
+			able, err = e.mayEndSwap(ctx, name, state.Pass)
 		}
 		switch {
 		case err != nil:
@@ -197,7 +197,7 @@ func (e *enumerator) reviewLoads(ctx context.Context, next *section) error {
 			delete(e.Stale, name)
 			state.Reload = interruptedCopy
 			next.States.set(name, state)
-			e.Sent.set(name, tally{Partial: true})
+			e.Sent.set(name, tally{Min: loaded, Max: loaded, Partial: true})
 		default:
 			e.Sent.set(name, tally{Min: loaded, Max: loaded})
 		}

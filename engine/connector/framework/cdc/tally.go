@@ -3,14 +3,15 @@ package cdc
 import (
 	"context"
 	"errors"
-	"math"
+	"strings"
 
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
 
 // Other jobs and users may write to an owned target (swap.go) at any time. So the job counts the rows that it sends there, and
-// swaps the target unasked only if these explain the target's row count, both before the load and after it.
+// swaps the target unasked only if these explain the target's row count, both before the load and after it. After a failure, the
+// job knows only a range of counts, in which foreign rows could hide. The staged rows must then include each row of the target.
 
 // tally is the range of row counts that the job's own writes explain. The zero value explains only an empty target.
 type tally struct {
@@ -58,48 +59,94 @@ func (e *enumerator) loadedRows(table string) (rows int64) {
 	return rows
 }
 
-// beforeLoad returns the counts with which a swap may begin. The target may not have committed the newest rows yet.
-func (t tally) beforeLoad() tally {
-	t.Min = 0
-	if t.Partial {
-		t.Max = math.MaxInt64
-	}
-	return t
-}
+// ownership is what a row count tells about the rows of a target.
+type ownership uint8
 
-// afterLoad returns the counts with which a swap that has loaded some rows may end. Too few rows also prevent the swap, because
+const (
+	foreignRows  ownership = iota // some may be those of others
+	doubtfulRows                  // the job may have written them all
+	ownRows
+)
+
+// judge returns what the row count of a target means after a swap has loaded some rows. Too few rows also prevent the swap, because
 // foreign rows may have taken the place of the job's.
-func (t tally) afterLoad(loaded int64) tally {
-	if t.Partial {
-		t.Max += loaded
+func (t tally) judge(rows, loaded int64) ownership {
+	switch {
+	case rows == t.Min:
+		return ownRows
+	case t.Partial && rows <= t.Max+loaded, rows > t.Min && rows <= t.Max:
+		return doubtfulRows
 	}
-	return t
+	return foreignRows
 }
 
-// explains reports whether all targets of a table have a row count within a tally.
-func (e *enumerator) explains(ctx context.Context, table string, sent tally) (bool, error) {
-	if sent.Waived {
+const (
+	heldForRows    = "the target may have rows of others, so only seikan job resync replaces its rows"
+	heldForColumns = "the target has columns that the job does not write, so only seikan job resync replaces its rows"
+)
+
+// mayBeginSwap reports whether no target of a table has too many rows. A target may not have committed the newest rows yet.
+func (e *enumerator) mayBeginSwap(ctx context.Context, table string) (bool, error) {
+	sent := e.Sent[table]
+	return e.allowSwap(ctx, table, func(target plugin.Clearer) (bool, error) {
+		rows, err := target.CountRows(ctx)
+		if err != nil || sent.Partial || rows <= sent.Max {
+			return true, err
+		}
+		e.log.Warn(heldForRows, "table", table, "rows", rows, "sent", sent.Max)
+		return false, nil
+	})
+}
+
+// mayEndSwap reports whether the job owns all rows and columns of the targets that a pass is about to replace. The columns
+// cannot be checked when the swap is decided, because the plan may then be older than the table.
+func (e *enumerator) mayEndSwap(ctx context.Context, table string, pass int) (bool, error) {
+	sent := e.Sent[table]
+	return e.allowSwap(ctx, table, func(target plugin.Clearer) (bool, error) {
+		columns, err := target.ForeignColumns(ctx)
+		if err != nil {
+			return false, err
+		}
+		rows, err := target.CountRows(ctx)
+		if err != nil {
+			return false, err
+		}
+		if rows > 0 && len(columns) > 0 {
+			e.log.Warn(heldForColumns, "table", table, "columns", strings.Join(columns, ", "))
+			return false, nil
+		}
+		found := sent.judge(rows, e.loadedRows(table))
+		owns := found == ownRows
+		if found == doubtfulRows {
+			owns, err = target.SwapKeepsRows(ctx, e.task, pass)
+		}
+		if !owns && err == nil {
+			e.log.Warn(heldForRows, "table", table, "rows", rows, "sent", sent.Min)
+		}
+		return owns, err
+	})
+}
+
+// allowSwap reports whether a user has asked for the swap of a table, or all its targets pass a check.
+func (e *enumerator) allowSwap(ctx context.Context, table string, check func(plugin.Clearer) (bool, error)) (bool, error) {
+	if e.Sent[table].Waived {
 		return true, nil
 	}
-	const refusal = "the target may have rows of others, so only seikan job resync replaces its rows"
 	for _, target := range e.clearers(table) {
-		var rows int64
+		passed := false
 		err := retry.Outage(e.log).Do(ctx, func() (err error) {
-			rows, err = target.CountRows(ctx)
+			passed, err = check(target)
 			if _, refused := errors.AsType[plugin.Uncountable](err); refused {
 				return retry.Permanent(err)
 			}
 			return err
 		})
-		switch {
-		case retry.IsPermanent(err):
-			e.log.Warn(refusal, "table", table, "error", err)
+		if retry.IsPermanent(err) {
+			e.log.Warn(heldForRows, "table", table, "error", err)
 			return false, nil
-		case err != nil:
+		}
+		if err != nil || !passed {
 			return false, err
-		case rows < sent.Min || rows > sent.Max:
-			e.log.Warn(refusal, "table", table, "rows", rows, "sent", sent.Max)
-			return false, nil
 		}
 	}
 	return true, nil

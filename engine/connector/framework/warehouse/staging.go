@@ -76,6 +76,59 @@ func (s *Sink) SwapObstacle(ctx context.Context) (plugin.Obstacle, error) {
 	return s.Preparer.SwapObstacle(ctx)
 }
 
+// Comparer is a Server that can tell what a swap would lose.
+type Comparer interface {
+	// HasValues reports whether a row of t has another value in a column than a load without that column would give it.
+	HasValues(ctx context.Context, t *Table, column string) (bool, error)
+	// Contains reports whether another table with the same columns, which has some number of rows, has each row of t.
+	Contains(ctx context.Context, other record.TablePath, rows int64, t *Table) (bool, error)
+}
+
+// ForeignColumns implements plugin.Clearer.
+func (s *Sink) ForeignColumns(ctx context.Context) (names []string, _ error) {
+	stored, err := s.describe(ctx)
+	if err != nil {
+		return nil, err
+	}
+	written := map[string]bool{}
+	for _, name := range s.Input.Names() {
+		if c := stored.Find(name); c != nil {
+			written[c.Name] = true
+		}
+	}
+	comparer, compares := s.Server.(Comparer)
+	for _, c := range stored.Columns {
+		isForeign := !written[c.Name]
+		if isForeign && compares {
+			if isForeign, err = comparer.HasValues(ctx, stored, c.Name); err != nil {
+				return nil, err
+			}
+		}
+		if isForeign {
+			names = append(names, c.Name)
+		}
+	}
+	return names, nil
+}
+
+// SwapKeepsRows implements plugin.Clearer.
+func (s *Sink) SwapKeepsRows(ctx context.Context, task plugin.Task, pass int) (bool, error) {
+	comparer, compares := s.Server.(Comparer)
+	if !compares {
+		return false, nil
+	}
+	stored, err := s.describe(ctx)
+	if err != nil {
+		return false, err
+	}
+	staging := s.named(s.PassName(task, pass))
+	rows, err := staging.CountRows(ctx)
+	if err != nil {
+		return false, err
+	}
+	return comparer.Contains(ctx, staging.Path, rows, stored)
+}
+
 // namesOnlyItsTable reports whether the name of the table affects nothing else in a template.
 func namesOnlyItsTable(template string) bool {
 	template = strings.ReplaceAll(template, "${table_name}", "${table}")

@@ -206,6 +206,8 @@ type TableInfo struct {
 	Defaults bool
 	// Parent indicates that other tables inherit from this one. Partitions do not count.
 	Parent bool
+	// Routes indicates that a rule, a trigger or an extension may store the inserted rows in inheriting tables.
+	Routes bool
 	// Partitioned indicates that all rows are in partitions, which ONLY leaves out. Only an ObjectRelational needs to set it.
 	Partitioned bool
 	// RollsBack indicates that a rollback is known to undo writes. Only a RollbackChecker needs to set it.

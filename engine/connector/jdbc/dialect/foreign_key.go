@@ -27,9 +27,12 @@ type ForeignKey struct {
 }
 
 // Acts reports whether the database changes rows of the child when rows of the parent are deleted or updated.
-func (k ForeignKey) Acts() bool {
-	return (k.OnDelete != "" && k.OnDelete != "RESTRICT") || (k.OnUpdate != "" && k.OnUpdate != "RESTRICT")
-}
+func (k ForeignKey) Acts() bool { return changesRows(k.OnDelete) || changesRows(k.OnUpdate) }
+
+// ActsOnDelete reports whether the database changes rows of the child when rows of the parent are deleted.
+func (k ForeignKey) ActsOnDelete() bool { return changesRows(k.OnDelete) }
+
+func changesRows(action string) bool { return action != "" && action != "RESTRICT" }
 
 // Violation describes the rows that violate a foreign key which the database does not enforce.
 type Violation struct {

@@ -167,8 +167,10 @@ type ObjectRelational interface {
 
 	// Complete reports for each table whether all that inherit from it, also indirectly, are among paths.
 	Complete(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]bool, error)
-	// OwnRows returns a where_condition that leaves out the rows of the tables that inherit from one.
-	OwnRows(path record.TablePath) string
+	// Parents returns the indexes of the tables that have TableInfo.Parent.
+	Parents(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]int, error)
+	// ReferencedRelatives returns the relatives of the tables to which foreign keys refer.
+	ReferencedRelatives(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]Relative, error)
 
 	// CreatePartition returns the statement that creates a partition. Here and in Repartition, table is a quoted name.
 	CreatePartition(table string, p Partition) string

@@ -21,14 +21,25 @@ type Target struct {
 	UpdatesKey bool       // an upsert sets all texts in the key, and not only those with a collation
 }
 
-// Rows names the table in a statement that selects, updates or deletes rows of the input. If the input leaves out the rows of
-// inheriting tables, so does the statement. Info.Parent does not decide that, because a table may get children while a job runs.
+// Rows names the table in a statement that selects, updates or deletes rows of the input. That leaves out inheriting tables,
+// unless the table routes the input's rows there. Info.Parent does not decide, because a table may get children while a job runs.
 func (s *Target) Rows() string {
 	name := s.Dialect.Table(s.Path)
-	if s.Input.OwnRows && s.Info != nil && !s.Info.Partitioned && s.Dialect.Abilities().ObjectRelational != nil {
-		return "ONLY " + name
+	if s.Info == nil || s.Info.Partitioned || s.Dialect.Abilities().ObjectRelational == nil {
+		return name
 	}
-	return name
+	if s.Info.Routes && !s.Input.OwnRows {
+		return name
+	}
+	return "ONLY " + name
+}
+
+// Only names a table in a statement that affects its partitions, but never the tables that inherit from it. info may be nil.
+func Only(d Dialect, path record.TablePath, info *TableInfo) string {
+	if info != nil && info.Parent {
+		return "ONLY " + d.Table(path)
+	}
+	return d.Table(path)
 }
 
 // Stored returns the input columns that an INSERT sets.

@@ -80,13 +80,24 @@ func (server) Orphan(err error) bool {
 func (d server) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Moves) (err error) {
 	if slices.ContainsFunc(m.ForeignKeys, func(k dialect.ForeignKey) bool { return k.From != dialect.Outside && k.To != dialect.Outside }) {
 		err = d.moveUnchecked(ctx, conn, m)
-	} else if err = m.Verify(ctx, conn, dialect.ForeignKey.Acts); err == nil {
-		err = dialect.ExecAll(ctx, conn, d, m.Statements()...)
+	} else {
+		err = d.moveChecked(ctx, conn, m)
 	}
 	if err != nil {
 		return err
 	}
 	return errors.Join(m.Drop(ctx, conn), dialect.ExecAll(ctx, conn, d, d.Begin()))
+}
+
+// moveChecked leaves the foreign keys without an action to the server.
+func (d server) moveChecked(ctx context.Context, conn *sql.Conn, m dialect.Moves) error {
+	if err := m.Verify(ctx, conn, dialect.ForeignKey.Acts); err != nil {
+		return err
+	}
+	if err := m.VerifyReach(ctx, conn, true); err != nil {
+		return err
+	}
+	return dialect.ExecAll(ctx, conn, d, m.Statements()...)
 }
 
 // moveUnchecked checks the foreign keys itself, because the server would do so for each row. Nothing cascades meanwhile.

@@ -101,7 +101,7 @@ const columnsQuery = `SELECT r.n, a.attname, format_type(a.atttypid, a.atttypmod
   t.typtype = 'd', ` + ColumnCollation + `,
   a.attnotnull, pg_get_expr(d.adbin, d.adrelid), ac.description, tc.description,
   a.atthasdef AND coalesce(row_to_json(a)->>'attgenerated', '') <> '', a.attidentity = 'a', a.attidentity <> '',
-  c.relkind <> 'p' AND c.relhassubclass AND r.oid IN (SELECT inhparent FROM pg_inherits), c.relkind = 'p',
+  ` + isParent + `, c.relkind = 'p', ` + routesRows + `,
   CASE WHEN c.relchecks > 0 THEN array_to_string(ARRAY(
     SELECT conname::text FROM pg_constraint WHERE conrelid = r.oid AND contype = 'c' AND a.attnum = ANY (conkey)), chr(10)) END
 FROM ` + namedTables + ` JOIN pg_class c ON c.oid = r.oid JOIN pg_attribute a ON a.attrelid = r.oid JOIN pg_type t ON t.oid = a.atttypid
@@ -123,11 +123,11 @@ func (d family) describeAll(ctx context.Context, conn *sql.Conn, paths []record.
 		var n int
 		var c record.Column
 		var value, comment, about, checks sql.NullString
-		var generated, domain, identity, counts, parent, partitioned bool
+		var generated, domain, identity, counts, parent, partitioned, routes bool
 		var oid uint32
 		var modifier int32
 		if err := rows.Scan(&n, &c.Name, &c.Source, &oid, &modifier, &domain, &c.Native.Collation, &c.NotNull,
-			&value, &comment, &about, &generated, &identity, &counts, &parent, &partitioned, &checks); err != nil {
+			&value, &comment, &about, &generated, &identity, &counts, &parent, &partitioned, &routes, &checks); err != nil {
 			return nil, dialect.Failed(d, err, columnsQuery)
 		}
 		found = true
@@ -148,6 +148,7 @@ func (d family) describeAll(ctx context.Context, conn *sql.Conn, paths []record.
 			info.Generated = append(info.Generated, c.Name)
 		}
 		info.Parent = parent
+		info.Routes = routes
 		info.Partitioned = partitioned
 		addChecks(info, c.Name, checks.String)
 		if identity {

@@ -190,7 +190,7 @@ func (t *pgTable) Put(ctx context.Context, rows []dialect.Piece, refuse func(b *
 	merge := fmt.Sprintf("INSERT INTO %s (%s)%s SELECT %s FROM %s%s%s", t.d.Table(t.s.Path), t.names, t.d.Overriding(), chosen, "pg_temp."+t.staging, order,
 		t.s.UpsertClause())
 	if deletesFirst(t.s) {
-		merge = fmt.Sprintf("DELETE FROM %s t USING pg_temp.%s k WHERE %s; %s", t.d.only(t.s.Path, t.s.Info), t.staging, t.same(), merge)
+		merge = fmt.Sprintf("DELETE FROM %s t USING pg_temp.%s k WHERE %s; %s", dialect.Only(t.d, t.s.Path, t.s.Info), t.staging, t.same(), merge)
 	}
 	_, err := t.conn.ExecContext(ctx, merge)
 	if !t.repeated && pgCode(err) == "21000" { // a key occurs twice

@@ -54,7 +54,7 @@ func (d server) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Move
 	var statements, parts, truncated []string
 	emptied := truncatable(m)
 	for i, t := range m.Tables {
-		table, insert := d.only(t.To, t.Info), t.Insert(d)
+		table, insert := dialect.Only(d, t.To, t.Info), t.Insert(d)
 		switch {
 		case emptied[t.Index]:
 			truncated, t.Key = append(truncated, table), nil
@@ -79,6 +79,11 @@ func (d server) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Move
 		return k.Acts() || (k.From != dialect.Outside && k.To != dialect.Outside)
 	}); err != nil {
 		return err
+	}
+	if len(truncated) < len(m.Tables) {
+		if err := m.VerifyReach(ctx, conn, false); err != nil {
+			return err
+		}
 	}
 	if err := dialect.ExecAll(ctx, conn, d, "WITH "+strings.Join(parts, ",\n")+" SELECT 1"); err != nil {
 		return err

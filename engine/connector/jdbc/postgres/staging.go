@@ -31,7 +31,7 @@ func (d family) Replace(ctx context.Context, conn *sql.Conn, from, to record.Tab
 	if err != nil || info == nil {
 		return nil, err
 	}
-	return append([]string{d.Truncate(d.only(to, info))}, move...), nil
+	return append([]string{d.Truncate(dialect.Only(d, to, info))}, move...), nil
 }
 
 // rename puts the new table in the place of the old one, with the names that its indexes would have.

@@ -90,7 +90,7 @@ func (w *tableWriter) evolveAgain(ctx context.Context, change *record.SchemaChan
 	})
 	switch {
 	case change.Disposable && w.d.Classify(refused) == dialect.RejectedRow: // the old values are in the way
-		if err := w.checkNoCascade(ctx, []*sink{w.s}); err != nil {
+		if err := checkNoCascade(ctx, w.conn, []*sink{w.s}, nil); err != nil {
 			return advice.Errorf("%w; change the table yourself: %w", refused, err)
 		}
 		w.task.Log.Warn("the rows of the target do not fit its new definition, so they are deleted before the table is copied again", "table", w.s.table(), "reason", refused)

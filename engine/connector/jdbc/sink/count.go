@@ -88,7 +88,7 @@ func (j *joined) CountTargets(ctx context.Context, task plugin.Task, tables []in
 			counts[i].Err = err
 			continue
 		}
-		counted = append(counted, &countedTable{sink: s, from: s.countedRows(), result: &counts[i]})
+		counted = append(counted, &countedTable{sink: s, from: s.Dialect.Table(s.Path), result: &counts[i]})
 	}
 	if len(counted) == 0 || j.first.c.FileIsMissing(j.first.Dialect) {
 		return counts
@@ -101,15 +101,6 @@ func (j *joined) CountTargets(ctx context.Context, task plugin.Task, tables []in
 	return counts
 }
 
-// countedRows returns the table for a FROM clause. If the source leaves out the tables that inherit from it, so does the count.
-func (s *sink) countedRows() string {
-	table := s.Dialect.Table(s.Path)
-	if d := s.Dialect.Abilities().ObjectRelational; d != nil && s.Input.OwnRows {
-		return "(SELECT * FROM " + table + " " + d.OwnRows(s.Path) + ") own_rows"
-	}
-	return table
-}
-
 // countAll counts tables of the sink's database on one connection. It returns only the errors that concern them all.
 func (s *sink) countAll(ctx context.Context, task plugin.Task, tables []*countedTable, limit int64) (err error) {
 	db, conn, err := connection.Open(ctx, s.Dialect, s.c)
@@ -118,6 +109,9 @@ func (s *sink) countAll(ctx context.Context, task plugin.Task, tables []*counted
 	}
 	clean := true
 	defer func() { err = errors.Join(err, connection.Release(conn, clean && err == nil), db.Close()) }()
+	if err := s.countOwnRows(ctx, conn, tables); err != nil {
+		return err
+	}
 	if limit == 0 { // a table has held rows only at the end of a run, when it is counted in full
 		if err := addHeldRows(ctx, conn, tables, task.JobID); err != nil {
 			return err

@@ -42,4 +42,5 @@
 //
 // It never keeps a transaction open between two calls unless the job sets single_transaction, never commits a position
 // apart from its rows, never drops a refused row without reporting it, and never repeats a transaction without a limit.
+// Only a delete of the source may cascade into a table that the sink does not write (outside.go).
 package sink

@@ -49,6 +49,11 @@ func (s *sink) FindDrop(ctx context.Context, column string) (plugin.Drop, error)
 	}
 	return plugin.Drop{Statement: strings.Join(statements, "; "), Do: func(ctx context.Context) error {
 		return s.connected(ctx, func(conn *sql.Conn) error {
+			if column == "" {
+				if err := s.checkDiscardable(ctx, conn, func() []*sink { return []*sink{s} }); err != nil {
+					return err
+				}
+			}
 			for _, statement := range statements {
 				if err := s.execute(ctx, conn, statement); err != nil {
 					return err

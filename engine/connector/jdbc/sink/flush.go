@@ -76,6 +76,9 @@ func (w *writer) prepareWaiting(ctx context.Context) error {
 	if err := w.openTables(ctx); err != nil {
 		return err
 	}
+	if err := w.refreshRouting(ctx); err != nil {
+		return err
+	}
 	if err := w.correctInstants(ctx); err != nil {
 		return err
 	}
@@ -87,6 +90,9 @@ func (w *writer) prepareWaiting(ctx context.Context) error {
 	}
 	if !w.changes {
 		return nil
+	}
+	if err := w.guardDeletes(ctx); err != nil {
+		return err
 	}
 	return w.tie(ctx)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/record"
 )
 
 // A unique key may refuse a value that another row of the transaction gives away, as when two rows exchange their
@@ -54,6 +55,12 @@ func (w *tableWriter) replaceable(ctx context.Context) (bool, error) {
 		same := func(name string) bool { return w.s.Dialect.SameName(name, c.Name) }
 		if !slices.ContainsFunc(written, same) && !slices.ContainsFunc(info.Generated, same) {
 			return false, nil
+		}
+	}
+	if d := w.d.Abilities().ObjectRelational; d != nil && info.Partitioned {
+		relatives, err := d.ReferencedRelatives(ctx, w.conn, []record.TablePath{w.s.Path})
+		if err != nil || len(relatives) > 0 {
+			return false, err
 		}
 	}
 	referenced, err := w.s.Dialect.Referenced(ctx, w.conn, w.s.Path)

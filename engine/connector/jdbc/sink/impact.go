@@ -77,7 +77,7 @@ func (s *sink) CountRows(ctx context.Context) (rows int64, err error) {
 	}
 	info, err := s.Dialect.Describe(ctx, conn, s.Path)
 	if info != nil {
-		count := "SELECT COUNT(*) FROM " + s.Dialect.Table(s.Path)
+		count := "SELECT COUNT(*) FROM " + s.withInfo(info).Rows()
 		err = dialect.Failed(s.Dialect, conn.QueryRowContext(ctx, count).Scan(&rows), count)
 	}
 	return rows, errors.Join(err, connection.Release(conn, err == nil), db.Close())

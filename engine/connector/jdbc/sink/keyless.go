@@ -181,7 +181,7 @@ func (w *tableWriter) reportMissingRow(ctx context.Context, once bool) error {
 	switch {
 	case !w.lacksRow:
 	case w.task.OutOfSync != nil && (once || w.task.Attempt <= 1):
-		return w.task.OutOfSync(ctx, table, missingRow)
+		return w.task.OutOfSync(ctx, table, missingRow, false)
 	default:
 		w.task.Report(report.Difference{
 			Code:   report.ChangesMissed,

@@ -68,7 +68,7 @@ func (w *writer) tieSharedTargets() {
 func (w *writer) tieForeignKeys(keys []dialect.ForeignKey) map[*tableWriter][]*tableWriter {
 	parents := map[*tableWriter][]*tableWriter{}
 	for _, k := range keys {
-		if k.From == dialect.Outside && k.To != dialect.Outside && k.OnDelete != "" && k.OnDelete != "RESTRICT" {
+		if k.From == dialect.Outside && k.To != dialect.Outside && k.ActsOnDelete() {
 			w.tables[k.To].dependent = k.ChildPath.String()
 		}
 		if k.From == dialect.Outside || k.To == dialect.Outside {
@@ -155,7 +155,8 @@ func (w *writer) units() (out []*unit) {
 		}
 		n := len(u.arrivals)
 		interleaved := n > 0 && u.arrivals[n-1].window == a.window // as when a transform merges tables
-		if interleaved && w.changes {
+		guardsMoves := a.hasMovedKeys() && len(w.outside.leaving(t.s)) > 0
+		if (interleaved && w.changes) || guardsMoves {
 			u.ordered = true
 		}
 		u.arrivals = append(u.arrivals, a)

@@ -46,7 +46,7 @@ func (p *preparation) dropOutgrown(ctx context.Context, sinks []*sink, infos []*
 		}
 		p.task.Log.Warn("an unfinished copy has created this table with a type that does not fit; it is dropped and copied again",
 			"table", s.table(), "column", column)
-		if err := s.execute(ctx, p.conn, "DROP TABLE "+p.d.Table(s.Path)); err != nil {
+		if err := s.dropTarget(ctx, p.conn); err != nil {
 			return fmt.Errorf("recreate table %s: %w", s.Path, err)
 		}
 		infos[i] = nil

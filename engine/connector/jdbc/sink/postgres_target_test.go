@@ -110,7 +110,9 @@ func TestPostgresInheritingTables(t *testing.T) {
 		t.Fatal(err)
 	}
 	opts, _ := source.Spec().Parse(written.Block)
-	target, err := source.New(t.Context(), jdbctest.Job(t), opts)
+	comparison := jdbctest.Job(t)
+	comparison.Inherited = written.Inherited
+	target, err := source.New(t.Context(), comparison, opts)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -67,6 +67,8 @@ type action struct {
 	table *tableWriter
 }
 
+func (a action) deletes() bool { return a.Kind == record.Clear || a.Kind == record.EndPass }
+
 // Act implements plugin.TableActionWriter.
 func (w *writer) Act(ctx context.Context, table int, a record.TableAction) error {
 	t := w.tables[table]
@@ -118,6 +120,11 @@ func (w *writer) applyActions(ctx context.Context, actions []action) error {
 	if err != nil {
 		return err
 	}
+	if slices.ContainsFunc(rest, action.deletes) {
+		if w.outside, err = readReach(ctx, w.conn, w.first.siblings()); err != nil {
+			return err
+		}
+	}
 	var cleared []*sink
 	for _, a := range rest {
 		if a.Kind == record.Clear {
@@ -125,7 +132,7 @@ func (w *writer) applyActions(ctx context.Context, actions []action) error {
 		}
 	}
 	if cleared != nil {
-		if err := w.checkNoCascade(ctx, cleared); err != nil {
+		if err := checkNoCascade(ctx, w.conn, cleared, w.outside); err != nil {
 			return err
 		}
 	}
@@ -151,6 +158,9 @@ func (w *writer) tryActions(ctx context.Context, actions []action) (failed []act
 			continue
 		}
 		failed = append(failed, a)
+		if last != nil && errors.Is(err, errReferenced) { // that alone fails no table
+			continue
+		}
 		last = a.failure(err)
 		if !retry.IsPermanent(last) {
 			break
@@ -169,27 +179,6 @@ func (a action) failure(err error) error {
 		return retry.Permanent(failure)
 	}
 	return failure
-}
-
-// checkNoCascade fails if emptying some tables would let a foreign key change rows of another table. The source has not changed those.
-func (s *session) checkNoCascade(ctx context.Context, emptied []*sink) error {
-	keys, err := foreignKeys(ctx, s.conn, emptied)
-	for _, k := range keys {
-		if k.From != dialect.Outside || k.OnDelete == "" || k.OnDelete == "RESTRICT" {
-			continue
-		}
-		refers := false
-		query := "SELECT 1 FROM " + s.d.Table(k.ChildPath) + " WHERE " + strings.Join(dialect.QuoteAll(s.d, k.Columns), " IS NOT NULL AND ") + " IS NOT NULL"
-		err := dialect.Scan(ctx, s.conn, s.d, s.d.First(query, 1), func([]any) { refers = true })
-		if refers {
-			err = retry.Permanent(advice.Errorf("table %s is not emptied, because ON DELETE %s would also change table %s",
-				advice.Plain(k.ParentPath), advice.Plain(k.OnDelete), advice.Plain(k.ChildPath)))
-		}
-		if err != nil {
-			return &plugin.TableError{Table: emptied[k.To].Input.Table(), Err: err}
-		}
-	}
-	return err
 }
 
 // withTables returns the actions whose table exists: the key table at the end of a pass, else the target.
@@ -211,33 +200,26 @@ func (w *writer) withTables(ctx context.Context, actions []action) (out []action
 }
 
 func (w *tableWriter) act(ctx context.Context, a record.TableAction) error {
-	s := w.target()
-	if a.Kind == record.Clear { // TRUNCATE would need more privileges, and refuses tables that foreign keys refer to
-		if w.holder != nil {
-			if err := w.holder.act(ctx, a); err != nil {
-				return err
-			}
-		}
-		name, err := w.only(ctx, s)
-		if err != nil {
-			return err
-		}
-		_, err = w.deleteRows(ctx, s, "DELETE FROM "+name)
-		return err
-	}
 	if err := w.forgetKeys(); err != nil {
 		return err
 	}
+	s := w.target()
 	keys := s.keyTable(w.task.JobID, a.Pass)
-	switch a.Kind {
-	case record.BeginPass:
+	switch {
+	case a.Kind == record.BeginPass:
 		return w.createKeyTable(ctx, s, keys)
-	case record.EndPass:
-		if err := w.prune(ctx, s, keys); err != nil {
+	case a.Kind == record.AbandonPass:
+		return w.exec(ctx, "DROP TABLE "+w.d.Table(keys.Path))
+	case a.Kind == record.Clear && w.holder != nil:
+		if err := w.exec(ctx, "DELETE FROM "+w.d.Table(w.holder.s.Path)); err != nil {
 			return err
 		}
 	}
-	return w.exec(ctx, "DROP TABLE "+w.d.Table(keys.Path))
+	stale, err := w.staleRows(ctx, a)
+	if err != nil {
+		return err
+	}
+	return stale.prune(ctx)
 }
 
 // createKeyTable creates an empty key table with the types of the target, unless that has no rows.

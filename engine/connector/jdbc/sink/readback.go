@@ -44,8 +44,10 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 		}
 	}
 	w.Block.Set("table_path", opts.KeyPos(at), conf.TextAt(opts.ValuePos(at), path.Quoted()))
-	if d := s.Dialect.Abilities().ObjectRelational; d != nil && s.Input.OwnRows {
-		w.Block.Set("where_condition", opts.KeyPos(at), conf.TextAt(opts.ValuePos(at), d.OwnRows(path)))
+	if s.Input.OwnRows {
+		w.Inherited = plugin.NoInheritedRows
+	} else if !s.getsInheritedRows() {
+		w.Inherited = plugin.RoutedRows
 	}
 	for _, k := range s.Keys {
 		w.Key = append(w.Key, s.Input.Columns[k].Name)
@@ -59,11 +61,16 @@ func (s *sink) RepairSink() (plugin.Sink, error) {
 		return nil, advice.Errorf("the job does not replace rows by their key; %s and primary_keys",
 			advice.Set("generate_sink_sql", "true"))
 	}
-	return s.RetrySink(), nil
+	out := s.direct()
+	out.repairs = true
+	return out, nil
 }
 
 // RetrySink implements plugin.RepairableSink.
-func (s *sink) RetrySink() plugin.Sink {
+func (s *sink) RetrySink() plugin.Sink { return s.direct() }
+
+// direct returns a sink that writes to the table outside a run of the job.
+func (s *sink) direct() *sink {
 	out := *s
 	out.modes = savemode.Modes{SchemaMode: savemode.Ignore, DataMode: savemode.AppendData}
 	out.customSQL = ""

@@ -150,6 +150,11 @@ func (s *sink) publish(ctx context.Context, conn *sql.Conn, task plugin.Task, mo
 		}
 	}
 	if d := s.Dialect.Abilities().Publisher; d != nil {
+		if referenced != nil {
+			if err := referenced.VerifyReach(ctx, conn, true); err != nil {
+				return err
+			}
+		}
 		return d.Publish(ctx, conn, r, more)
 	}
 	staging := s.staging(job)
@@ -191,6 +196,9 @@ func (s *sink) moveStaged(ctx context.Context, conn *sql.Conn, staging record.Ta
 	case referenced != nil:
 		return s.Dialect.Abilities().Native.MoveTogether(ctx, conn, *referenced)
 	default:
+		if err := s.checkDiscardable(ctx, conn, s.siblings); err != nil {
+			return err
+		}
 		statements, err = s.Dialect.Abilities().TableChanger.Replace(ctx, conn, staging, s.Path, create)
 	}
 	if err != nil {

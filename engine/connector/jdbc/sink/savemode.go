@@ -60,7 +60,7 @@ func (s *sink) applySchemaStep(ctx context.Context, conn *sql.Conn, step savemod
 	case savemode.CreateTarget:
 		return s.createTarget(ctx, conn)
 	case savemode.RecreateTarget:
-		if err := s.execute(ctx, conn, "DROP TABLE "+s.Dialect.Table(s.Path)); err != nil {
+		if err := s.dropTarget(ctx, conn); err != nil {
 			return err
 		}
 		return s.createTarget(ctx, conn)

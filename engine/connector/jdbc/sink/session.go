@@ -28,6 +28,7 @@ type session struct {
 
 	long     *dialect.LongTransaction // the open one of single_transaction, or nil
 	triggers *triggerSet              // see writer.refreshTriggers; may be nil
+	outside  *reach                   // of the tables of the sink block; nil until a deletion needs it
 
 	commitTime    time.Duration // of the last COMMIT if it ended a pipeline, or 0
 	pipelined     bool          // the running transaction is a pipeline, see pipeline.go

@@ -93,6 +93,7 @@ type sink struct {
 	block       *block
 
 	triggers string // see triggers.go
+	repairs  bool   // its deletes are those of a comparison, see outside.go
 
 	correctsInstants bool // see instants.go
 

@@ -106,7 +106,22 @@ func (u *unit) steps() (out []*step) {
 // movesKey reports whether a delete is the old row of an update of a key to which other rows may refer.
 func (w *tableWriter) movesKey(b *record.Batch, row int) bool {
 	isUpdate := b.BeginsUpdate(row) && row+1 < b.Rows()
-	return isUpdate && w.referenced && w.s.Upserts() && w.holder == nil
+	if !isUpdate || len(w.s.Keys) == 0 {
+		return false
+	}
+	return (w.referenced && w.updatesKeys()) || len(w.outside.leaving(w.s)) > 0
+}
+
+func (w *tableWriter) updatesKeys() bool { return w.s.Upserts() && w.holder == nil }
+
+// moveOrKeep handles a row of which movesKey is true. It returns false if the row is to be deleted.
+func (w *tableWriter) moveOrKeep(ctx context.Context, b *record.Batch, row int) (bool, error) {
+	if w.updatesKeys() {
+		if moved, err := w.moveRow(ctx, b, row); moved || err != nil {
+			return moved, err
+		}
+	}
+	return w.keepsOldKey(ctx, b, row)
 }
 
 // writeStep writes parents before their children, and deletes them after.
@@ -114,8 +129,8 @@ func (u *unit) writeStep(ctx context.Context, s *step) error {
 	if s.move {
 		old := s.spans[0]
 		a := u.arrivals[old.arrival]
-		moved, err := a.table.moveRow(ctx, a.batch, old.from)
-		if moved || err != nil {
+		done, err := a.table.moveOrKeep(ctx, a.batch, old.from)
+		if done || err != nil {
 			return inTable(a.table, err)
 		}
 	}

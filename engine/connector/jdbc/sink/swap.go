@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"slices"
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
@@ -36,6 +37,22 @@ func (s *sink) SwapObstacle(ctx context.Context) (plugin.Obstacle, error) {
 	reason, err := s.whyNoSwap(ctx, conn)
 	return plugin.Obstacle{Reason: reason}, errors.Join(err, connection.Release(conn, err == nil), db.Close())
 }
+
+// ForeignColumns implements plugin.Clearer. It does not look at the values.
+func (s *sink) ForeignColumns(ctx context.Context) (names []string, _ error) {
+	err := s.connected(ctx, func(conn *sql.Conn) error {
+		info, err := s.Dialect.Describe(ctx, conn, s.Path)
+		if info != nil {
+			isOwn := func(name string) bool { return s.writesColumn(name) || slices.Contains(info.Generated, name) }
+			names = slices.DeleteFunc(info.Schema.Names(), isOwn)
+		}
+		return err
+	})
+	return names, err
+}
+
+// SwapKeepsRows implements plugin.Clearer.
+func (*sink) SwapKeepsRows(context.Context, plugin.Task, int) (bool, error) { return false, nil }
 
 func (s *sink) whyNoSwap(ctx context.Context, conn *sql.Conn) (string, error) {
 	d := s.Dialect
@@ -122,25 +139,25 @@ func (w *writer) swap(ctx context.Context, t *tableWriter, a record.TableAction)
 	if err != nil || a.Kind != record.BeginPass {
 		return err
 	}
-	return t.beginSwap(ctx, staging)
+	return w.beginSwap(ctx, t, staging)
 }
 
 // beginSwap creates the staging table. If the database refuses that, it empties the table, which then gets the rows itself.
-func (w *tableWriter) beginSwap(ctx context.Context, staging *sink) error {
-	statements, err := w.d.Abilities().TableChanger.Like(ctx, w.conn, w.s.Path, staging.Path)
+func (w *writer) beginSwap(ctx context.Context, t *tableWriter, staging *sink) error {
+	statements, err := w.d.Abilities().TableChanger.Like(ctx, w.conn, t.s.Path, staging.Path)
 	if err == nil {
 		err = dialect.ExecAll(ctx, w.conn, w.d, statements...)
 	}
 	name := staging.Path.Table
 	if retry.IsPermanent(err) {
-		w.task.Log.Info("emptying the target, because no staging table can be created", "table", w.s.Path.String(), "reason", err)
-		name, err = "", w.act(ctx, record.TableAction{Kind: record.Clear})
+		w.task.Log.Info("emptying the target, because no staging table can be created", "table", t.s.Path.String(), "reason", err)
+		name, err = "", w.applyActions(ctx, []action{{record.TableAction{Kind: record.Clear}, t}})
 	}
 	if err != nil {
 		return err
 	}
 	failpoint.Point("swap.staged")
-	return w.task.Notes.Set(ctx, w.swapNote(), name)
+	return w.task.Notes.Set(ctx, t.swapNote(), name)
 }
 
 // endSwap replaces the rows of the table by the staged ones. Repeating that changes nothing, because the staging table stays.
@@ -157,7 +174,7 @@ func (w *tableWriter) endSwap(ctx context.Context, pass int) error {
 		return savemode.ErrSwapLost
 	}
 	table := []*sink{w.s}
-	if err := w.checkNoCascade(ctx, table); err != nil {
+	if err := checkNoCascade(ctx, w.conn, table, nil); err != nil {
 		return err
 	}
 	move, err := w.d.Abilities().TableChanger.Move(ctx, w.conn, staging.Path, w.s.Path)
@@ -178,13 +195,4 @@ func (w *tableWriter) endSwap(ctx context.Context, pass int) error {
 	}
 	failpoint.Point("switch.after")
 	return w.task.Notes.Set(ctx, w.swapNote(), "")
-}
-
-// only names a table for a statement that affects its partitions, but not the tables that inherit from it by now.
-func (w *tableWriter) only(ctx context.Context, s *sink) (string, error) {
-	info, err := w.d.Describe(ctx, w.conn, s.Path)
-	if info != nil && info.Parent {
-		return "ONLY " + w.d.Table(s.Path), err
-	}
-	return w.d.Table(s.Path), err
 }

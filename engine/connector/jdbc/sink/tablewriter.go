@@ -5,6 +5,7 @@ import (
 	"database/sql/driver"
 	"errors"
 	"slices"
+	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
@@ -34,6 +35,8 @@ type tableWriter struct {
 	alterations   []alteration // see alterations.go
 	alterationsOf *sink        // for which they were found
 	inserted      *sink        // see findInserted
+
+	routingRead time.Time // see refreshRouting
 
 	tableRelations
 	held   bool         // s is the table of held rows, see heldrows.go
@@ -100,6 +103,7 @@ func (w *tableWriter) adapt(info *dialect.TableInfo) error {
 	}
 	err := w.setInfo(info)
 	w.described = true
+	w.routingRead = time.Now()
 	w.alterationsOf = nil
 	w.narrow = w.s.narrowColumns(info)
 	if w.holder != nil {

@@ -284,18 +284,25 @@ func (s *sink) truncate(ctx context.Context, conn *sql.Conn) error {
 	if s.dry {
 		return nil
 	}
+	if err := s.checkDiscardable(ctx, conn, s.siblings); err != nil {
+		return err
+	}
+	table, err := s.ownRows(ctx, conn)
+	if err != nil {
+		return err
+	}
 	own := []*sink{s}
 	return withoutTriggers(ctx, conn, own, own, func(ctx context.Context) error {
-		return s.execute(ctx, conn, s.Dialect.Truncate(s.Dialect.Table(s.Path)))
+		return s.execute(ctx, conn, s.Dialect.Truncate(table))
 	})
 }
 
-// triggersKnownFor is how long a writer assumes that its tables have no new triggers.
-const triggersKnownFor = 10 * time.Second
+// catalogKnownFor is how long a writer assumes that its tables have no new triggers, rules or foreign keys.
+const catalogKnownFor = 10 * time.Second
 
 // refreshTriggers reads the triggers of the writer's tables unless they are known.
 func (w *writer) refreshTriggers(ctx context.Context) error {
-	if w.triggers != nil && time.Since(w.triggers.read) < triggersKnownFor {
+	if w.triggers != nil && time.Since(w.triggers.read) < catalogKnownFor {
 		return nil
 	}
 	set, err := findTriggers(ctx, w.conn, w.sinks)

@@ -7,11 +7,13 @@ import (
 	"strings"
 
 	"seikan/engine/foundation/report"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
-// readInheritedOnce reads a table without the rows of those that inherit from it, if the source reads all of them as well.
-func (s *Source) readInheritedOnce(ctx context.Context, conn *sql.Conn, to report.Reporter) error {
+// readInheritedOnce reads a table without the rows of those that inherit from it, if the source reads all of them as well
+// or the job asks for that.
+func (s *Source) readInheritedOnce(ctx context.Context, conn *sql.Conn, job plugin.Job) error {
 	d := s.dialect.Abilities().ObjectRelational
 	if d == nil || !slices.ContainsFunc(s.tables, func(t *table) bool { return t.parent }) {
 		return nil
@@ -26,12 +28,14 @@ func (s *Source) readInheritedOnce(ctx context.Context, conn *sql.Conn, to repor
 		return err
 	}
 	for i, t := range tables {
+		routes := t.info != nil && t.info.Routes
+		alone := complete[i] || job.Inherited == plugin.NoInheritedRows || (job.Inherited == plugin.RoutedRows && !routes)
 		switch name := s.dialect.Table(t.path); {
-		case t.parent && complete[i]:
+		case t.parent && alone:
 			t.from = strings.Replace(t.from, name, onlyKeyword+name, 1)
 			t.schema.OwnRows = true
-		case t.parent:
-			to(report.Difference{
+		case t.parent && job.Inherited == plugin.AllInheritedRows:
+			job.Report(report.Difference{
 				Code:   report.ReadIncomplete,
 				Table:  t.schema.Table(),
 				Cause:  "the table is read with the rows of the tables that inherit from it, so rows and keys may repeat",
@@ -40,6 +44,11 @@ func (s *Source) readInheritedOnce(ctx context.Context, conn *sql.Conn, to repor
 		}
 	}
 	return nil
+}
+
+// ReadsInherited reports whether the rows of a table include those of tables that inherit from it.
+func (s *Source) ReadsInherited(name string) bool {
+	return slices.ContainsFunc(s.tables, func(t *table) bool { return t.parent && !t.schema.OwnRows && t.schema.Table() == name })
 }
 
 const onlyKeyword = "ONLY "

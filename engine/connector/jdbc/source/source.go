@@ -120,7 +120,7 @@ func (s *Source) describe(ctx context.Context, conn *sql.Conn, job plugin.Job, o
 	}
 	s.allowNulls()
 	s.reportHiddenRows(ctx, conn, job)
-	return s.readInheritedOnce(ctx, conn, job.Report)
+	return s.readInheritedOnce(ctx, conn, job)
 }
 
 // reportInvisibleColumns names the columns that a driver does not return with the others.

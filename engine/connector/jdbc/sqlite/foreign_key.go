@@ -64,6 +64,9 @@ func (d files) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Moves
 	if err := m.Verify(ctx, conn, func(dialect.ForeignKey) bool { return true }); err != nil {
 		return err
 	}
+	if err := m.VerifyReach(ctx, conn, true); err != nil {
+		return err
+	}
 	if err := dialect.ExecAll(ctx, conn, d, append([]string{"PRAGMA defer_foreign_keys = ON"}, m.Statements()...)...); err != nil {
 		return err
 	}
