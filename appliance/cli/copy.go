@@ -16,6 +16,7 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/plugin"
+	"seikan/engine/runtime/hazard"
 )
 
 // copyRequest is a copy from one place to another.
@@ -58,6 +59,7 @@ func copyCommand(t *terminal) *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			r.source, r.target = args[0], args[1]
 			r.verify.given = c.Flags().Changed("verify")
+			r.run.intent = hazard.Intent{Copy: true, StartsOver: r.restart, Confirmed: r.yes}
 			r.run.chooseOutput(t, *output)
 			code, err := r.copy(c.Context(), t)
 			r.run.scan.end()
@@ -73,7 +75,7 @@ func copyCommand(t *terminal) *cobra.Command {
 	f := c.Flags()
 	f.StringSliceVarP(&r.keys, "key", "k", nil, "`COLUMN` that identifies a row; rows with a known key are updated, not added (repeatable)")
 	r.addJobFlags(f)
-	f.BoolVar(&r.restart, "restart", false, "start a database copy over, even if it was interrupted or cut over")
+	f.BoolVar(&r.restart, "restart", false, "start a copy from a database over, even if it was interrupted or cut over")
 	f.BoolVar(&r.cutover, "cutover", false, "with --follow, catch up, compare the numbers of rows, add constraints, advance sequences and end the copy")
 	f.BoolVar(&r.verify.on, "verify", false,
 		"compare all rows by key and value after a database copy, or at its cutover, and fail if they differ")
@@ -168,9 +170,12 @@ func (r *copyRequest) defineTable(c *jobgen.Copy) error {
 	if r.allObjects || r.privileges {
 		return errors.New("--all-objects and --privileges are for a copy between databases, without a table in their URLs")
 	}
-	if r.tables != nil || r.exclude != nil || r.noConstraints || r.restart || r.follows || r.cutover {
-		return errors.New("--tables, --exclude, --no-constraints, --restart, --follow and --cutover are for a copy from a database, " +
+	if r.tables != nil || r.exclude != nil || r.noConstraints || r.follows || r.cutover {
+		return errors.New("--tables, --exclude, --no-constraints, --follow and --cutover are for a copy from a database, " +
 			"without a table in its URL, to a database or a folder")
+	}
+	if readsTable := c.From.URL != "" || c.From.Table != ""; r.restart && !readsTable {
+		return errors.New("--restart is for a copy from a database; any other copy always starts over")
 	}
 	c.Name = r.name(c.From, c.To)
 	c.WriteRequest = plugin.WriteRequest{Keys: r.keys, Replace: r.replace, Evolve: r.evolve, Format: r.format}
@@ -274,7 +279,8 @@ func (r *copyRequest) copyTable(ctx context.Context, t *terminal, c jobgen.Copy)
 			if err != nil {
 				return err
 			}
-			kind := &tableCopy{copyRun: run, provisional: j.Provisional, appends: appends, guard: r.guard(c.Name, j)}
+			kind := &tableCopy{copyRun: run, provisional: j.Provisional, appends: appends}
+			r.run.intent.Load = j.Load
 			if code := runJob(ctx, t, r.run, kind); code != exitOK {
 				return jobError{code, kind.cause}
 			}

@@ -109,7 +109,7 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, c jobgen.Co
 		r.run.people.database = true
 	}
 	if r.follows {
-		f := &followRun{copyRun: run, cutover: r.cutover, verify: r.verify, yes: r.yes, replaces: r.replace, slot: d.Slot()}
+		f := &followRun{copyRun: run, cutover: r.cutover, verify: r.verify, slot: d.Slot()}
 		if err := f.define(d); err != nil {
 			return exitFailed, err
 		}
@@ -119,7 +119,8 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, c jobgen.Co
 		}
 	} else {
 		run.restart = r.restart || r.replace // staged rows would be old by then
-		batch := &databaseCopy{copyRun: run, verify: r.verify, yes: r.yes, replaces: r.replace}
+		r.run.intent.Follower = d.Name + " --follow"
+		batch := &databaseCopy{copyRun: run, verify: r.verify, replaces: r.replace}
 		code = runJob(ctx, t, r.run, batch)
 		if batch.declined {
 			return code, nil
@@ -158,7 +159,8 @@ func resumableCopy(ctx context.Context, l *local.State, id string, file *job.Fil
 }
 
 // copyDefinition returns what must be the same for a copy to resume. Release 0.2.0 did not ask for a snapshot, and staged
-// local files elsewhere. A resumed copy keeps the env.types with which it began. ignored are further keys of env.
+// local files elsewhere. A resumed copy keeps the env.types with which it began. ignored are further keys of env and
+// of the sinks.
 func copyDefinition(file *job.File, ignored ...string) []byte {
 	root := submit.Redact(file.Root).Clone()
 	if env := root.Get("env"); env != nil {
@@ -176,6 +178,9 @@ func copyDefinition(file *job.File, ignored ...string) []byte {
 	}
 	if sinks := root.Get("sink"); sinks != nil {
 		for _, sink := range sinks.Value.Items {
+			for _, key := range ignored {
+				sink.Remove(key)
+			}
 			sink.Remove("tmp_path")
 			sink.Remove(jobgen.ObjectsKey)
 			sink.Remove(jobgen.PrivilegesKey)

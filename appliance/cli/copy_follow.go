@@ -15,6 +15,8 @@ import (
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
+	"seikan/engine/plugin/savemode"
+	"seikan/engine/runtime/hazard"
 	"seikan/engine/runtime/master"
 )
 
@@ -22,22 +24,18 @@ import (
 // which catches up and finishes.
 type followRun struct {
 	copyRun
-	cutover  bool
-	verify   verifyChoice
-	fills    bool    // see surveyFilling
-	yes      bool    // do not ask before rows of the target are deleted
-	replaces bool    // the user has asked to delete all of them
-	slot     string  // of PostgreSQL, or ""
-	digest   *digest // may be nil
+	cutover bool
+	verify  verifyChoice
+	fills   bool    // see hazard.Review
+	slot    string  // of PostgreSQL, or ""
+	digest  *digest // may be nil
 	// fromTopics indicates that the source has neither a first copy nor a cutover.
 	fromTopics bool
 
-	database     jobgen.Database // see define
-	plainText    []byte          // the job file without --replace; nil unless the copy replaces the tables of a SQL database
-	emptiesFirst bool            // see errPlanAgain
+	database jobgen.Database // see define
 
-	lastCutover    time.Time // when the previous run of the copy was cut over; zero if it was not
-	repeatsCutover bool      // the command is the one that made that cutover
+	// followsCutover indicates that the previous run on this machine was cut over, and sameCopy that this command is the same.
+	followsCutover, sameCopy bool
 
 	job                 string // its ID, once it has started
 	retained            string // see plugin.Releaser
@@ -60,7 +58,7 @@ func (f *followRun) follow(ctx context.Context, t *terminal, request runRequest)
 		stop()
 	}
 	t.onInterrupt.Store(&interrupt)
-	code := f.start(running, t, request)
+	code := runJob(running, t, request, f)
 	t.onInterrupt.Store(nil)
 	mayCutOver := f.suspended && !f.cutover && !f.fromTopics
 	if asked := (&questioner{ctx: ctx, t: t}); mayCutOver && !request.json && ctx.Err() == nil && asked.possible() {
@@ -70,6 +68,7 @@ func (f *followRun) follow(ctx context.Context, t *terminal, request runRequest)
 			f.cutover = true
 			f.suspended = false
 			f.restart = false
+			request.intent.StartsOver = false
 			code = runJob(ctx, t, request, f)
 		}
 	}
@@ -85,18 +84,21 @@ func (f *followRun) comparison() string {
 	return "counts the rows"
 }
 
+const dataSaveMode = "data_save_mode"
+
 // noteCutover records that the last run of the copy was cut over.
 func (f *followRun) noteCutover(last state.Job, file *job.File) {
-	f.lastCutover = last.Finished
+	f.followsCutover = true
+	ignored := []string{jobgen.StrictKey, dataSaveMode}
 	before, err := submit.ParseStored(last, nil)
-	sameCopy := err == nil && bytes.Equal(copyDefinition(before, jobgen.StrictKey), copyDefinition(file, jobgen.StrictKey))
-	f.repeatsCutover = f.cutover && sameCopy
+	f.sameCopy = err == nil && bytes.Equal(copyDefinition(before, ignored...), copyDefinition(file, ignored...))
 }
 
 // report says how to continue, and what stays on the source server.
 func (f *followRun) report(t *terminal, code int) {
 	switch {
 	case code == exitOK && f.job == "": // an earlier cutover has ended the copy
+	case hazard.KindOf(f.attempt.refusal) != "": // it has its remedy
 	case f.fromTopics:
 		if f.suspended || code == exitOK {
 			fmt.Fprintln(t.err, "The same command resumes the copy, as long as the topics keep the unread messages.")
@@ -134,11 +136,10 @@ func (f *followRun) resumes(ctx context.Context, r *localRun, last lastOfJob) (_
 			return false, err
 		}
 		f.noteCutover(withText, r.jobFile)
-	case state.Failed:
-		if f.lastCutover, err = r.state.LastFinished(ctx, last.same); err != nil {
+	case state.Failed: // perhaps before it has changed the target
+		if _, keepsCutover, err = hazard.LastFinished(ctx, r.state.Jobs, last.same.Name, last.same.File); err != nil {
 			return false, err
 		}
-		keepsCutover = !f.lastCutover.IsZero() // the run has not changed the target
 	}
 	if !last.unfinished() || keepsCutover || f.restart {
 		if abandoned, err := f.abandon(ctx, r, last); abandoned || err != nil {
@@ -149,13 +150,10 @@ func (f *followRun) resumes(ctx context.Context, r *localRun, last lastOfJob) (_
 	return true, f.keepChoices(ctx, r, last.ID)
 }
 
-// define sets the job files of the copy.
+// define sets the job file of the copy.
 func (f *followRun) define(d jobgen.Database) (err error) {
 	f.database = d
-	if f.text, err = storedText(d); err != nil {
-		return err
-	}
-	f.plainText, err = textWithoutReplace(d)
+	f.text, err = storedText(d)
 	return err
 }
 
@@ -170,7 +168,8 @@ func storedText(d jobgen.Database) ([]byte, error) {
 
 // keepChoices gives a resumed run what the command chose from the state of the target when the run began.
 func (f *followRun) keepChoices(ctx context.Context, r *localRun, id string) error {
-	if f.slot == "" && f.plainText == nil { // nothing was chosen
+	replacesTables := f.database.Replace && f.database.To.URL != ""
+	if f.slot == "" && !replacesTables { // nothing was chosen
 		return nil
 	}
 	row, err := r.state.Jobs.Job(ctx, id)
@@ -183,60 +182,39 @@ func (f *followRun) keepChoices(ctx context.Context, r *localRun, id string) err
 	}
 	d := f.database
 	d.Generated = jobgen.CopiesGenerated(before.Root)
+	// The run has begun without --replace, or release 0.4.0 has emptied its tables first.
+	if mode := before.Root.Get("sink").Value.Items[0].Get(dataSaveMode); replacesTables && mode != nil {
+		d.Replace = mode.Value.Text == savemode.DropData
+	}
 	if err := f.define(d); err != nil {
 		return err
 	}
-	f.keepSaveMode(before)
 	r.jobFile, err = f.parse()
 	return err
 }
 
-func (f *followRun) approve(ctx context.Context, r *localRun, p *plan.Plan) error {
-	found, refusal := surveyFilling(ctx, p, r.log)
-	f.fills = found != nil
-	r.scan.end() // a question may follow
-	r.digest.flush(false)
-	if r.restore != "" {
-		return nil
-	}
-	if f.replaces && f.fills && found.Linked && !f.emptiesFirst {
-		f.emptiesFirst = true
-		return errPlanAgain
-	}
-	if err := f.confirmRestart(ctx, r.t, p); err != nil {
-		return err
-	}
-	if err := confirmFilling(ctx, r, p, found, !f.replaces && !p.Env.Mirror, f.yes); err != nil {
-		return err
-	}
-	if f.emptiesFirst {
-		return emptyTargets(ctx, r, p)
-	}
-	if refusal != nil {
-		return refusal
-	}
-	return f.confirmDeletes(ctx, r.t, p)
-}
-
 func (f *followRun) refused(ctx context.Context, r *localRun, err error) int {
-	switch {
-	case errors.Is(err, errPlanAgain):
-		return exitOK
-	case errors.Is(err, errCutOver) && f.repeatsCutover:
-		fmt.Fprintln(r.t.err, err)
+	kind := hazard.KindOf(err)
+	isRepeated := f.sameCopy || (!f.followsCutover && r.review.WhollyCutOver)
+	if kind == hazard.CutOver && f.cutover && isRepeated {
+		fmt.Fprintln(r.t.err, r.t.render(err))
 		if f.verify.on {
 			fmt.Fprintln(r.t.err, "warning: this command has compared no rows, because --verify applies only to the cutover itself")
 		}
 		return exitOK
-	case errors.Is(err, errDeclined), errors.Is(err, errStaysCutOver), errors.Is(err, errNotFilled):
-		fmt.Fprintln(r.t.err, err)
-		return exitCanceled
 	}
-	return f.copyRun.refused(ctx, r, err)
+	code := f.copyRun.refused(ctx, r, err)
+	if kind == hazard.OutsideRows && f.database.Replace { // as for any other replacement that fails
+		return exitFailed
+	}
+	return code
 }
 
 // begin makes the run a cutover if the user has asked for one.
 func (f *followRun) begin(ctx context.Context, r *localRun) error {
+	f.fills = r.review.Fills
+	r.scan.end()
+	r.digest.flush(false)
 	if f.cutover {
 		options := state.CutoverOptions{Verify: f.verify.compares(f.fills)}
 		_, err := r.state.Jobs.RequestCutover(context.WithoutCancel(ctx), r.run.JobID(), options)

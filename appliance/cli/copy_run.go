@@ -3,15 +3,14 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/submit"
-	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/runtime/hazard"
 	"seikan/engine/runtime/master"
 )
 
@@ -65,10 +64,6 @@ func (c *copyRun) abandon(ctx context.Context, r *localRun, last lastOfJob) (boo
 
 func (c *copyRun) refused(ctx context.Context, r *localRun, err error) int {
 	c.attempt.refusal = err
-	if errors.Is(err, errOtherFiles) {
-		r.t.show(err, nil)
-		return exitUsage
-	}
 	return r.refused(ctx, err)
 }
 
@@ -112,21 +107,12 @@ func repeatRemedy(cause error) string {
 // tableCopy is the runKind of a copy of one table.
 type tableCopy struct {
 	copyRun
-	provisional bool       // see jobgen.Job
-	appends     bool       // it warns if an earlier copy wrote the same rows
-	guard       *loadGuard // nil unless it appends files to a table
-	cause       error      // why the job has failed
-}
-
-func (c *tableCopy) approve(ctx context.Context, r *localRun, p *plan.Plan) error {
-	if err := c.copyRun.approve(ctx, r, p); err != nil {
-		return err
-	}
-	return c.guard.approve(ctx, r.state.Jobs, p)
+	provisional bool  // see jobgen.Job
+	appends     bool  // it warns if an earlier copy wrote the same rows
+	cause       error // why the job has failed
 }
 
 func (c *tableCopy) begin(ctx context.Context, r *localRun) error {
-	c.guard.begin(ctx, r.state.Jobs.Notes(r.run.JobID()), r.log)
 	err := c.copyRun.begin(ctx, r)
 	if c.appends {
 		warnOfRepeats(ctx, r.t, r.state, r.run.JobID(), r.plan)
@@ -135,10 +121,13 @@ func (c *tableCopy) begin(ctx context.Context, r *localRun) error {
 }
 
 func (c *tableCopy) end(ctx context.Context, r *localRun, out master.Outcome) int {
-	c.guard.end(ctx, r.state.Jobs.Notes(out.Job.ID), r.log, out)
+	left, err := r.prepared.EndLoad(ctx, out)
+	if err != nil {
+		r.log.Warn("cannot record whether the copy has left rows; check the target before repeating it", "error", err)
+	}
 	c.cause = out.Err
 	if startsOver := c.provisional && plugin.MismatchOf(out.Err) != nil; !startsOver {
-		return r.endCopy(ctx, out, c.remedy())
+		return r.endCopy(ctx, out, c.remedy(r.intent.Load != nil, left))
 	}
 	r.json = false // only the next job is reported
 	if r.digest != nil {
@@ -147,12 +136,13 @@ func (c *tableCopy) end(ctx context.Context, r *localRun, out master.Outcome) in
 	return exitFailed
 }
 
-func (c *tableCopy) remedy() string {
+// remedy is for a failed copy. left is the number of rows that it has left if it is a load.
+func (c *tableCopy) remedy(isLoad bool, left int64) string {
 	appended, cause := appendedBy(c.cause)
 	switch {
-	case c.guard != nil && c.guard.left > 0:
-		return "the copy has left " + quantity(c.guard.left, "row") + " in the target. To repeat it after fixing the cause, " + leftRowsRemedy
-	case c.guard == nil && appended > 0 && !c.onlyNew:
+	case left > 0:
+		return "the copy has left " + quantity(left, "row") + " in the target. To repeat it after fixing the cause, " + hazard.LeftRowsRemedy
+	case !isLoad && appended > 0 && !c.onlyNew:
 		return "the copy has left " + quantity(appended, "row") + " in the target, which the same command would add again: " +
 			"delete them first, or add --replace to replace all rows of the target"
 	}
@@ -163,11 +153,10 @@ func (c *tableCopy) remedy() string {
 type databaseCopy struct {
 	copyRun
 	verify   verifyChoice
-	yes      bool // ask nothing
 	replaces bool
 
 	repeats  bool // the same copy has finished before, and may have created the tables
-	fills    bool // see surveyFilling
+	fills    bool // see hazard.Review
 	declined bool // the user has not let it start
 }
 
@@ -176,26 +165,14 @@ func (c *databaseCopy) resumes(ctx context.Context, r *localRun, last lastOfJob)
 	return c.copyRun.resumes(ctx, r, last)
 }
 
-func (c *databaseCopy) approve(ctx context.Context, r *localRun, p *plan.Plan) error {
-	confirmed := c.repeats && !c.verify.on
-	refreshes := c.onlyNew || (confirmed && !c.replaces)
-	if err := c.copyRun.approve(ctx, r, p); err != nil || refreshes {
-		return err
-	}
-	found, _ := surveyFilling(ctx, p, r.log) // only a mirror is refused
-	c.fills = found != nil
-	if r.restore != "" || confirmed {
-		return nil
-	}
-	return confirmFilling(ctx, r, p, found, !c.replaces, c.yes)
+func (c *databaseCopy) begin(ctx context.Context, r *localRun) error {
+	refreshes := c.onlyNew || (c.repeats && !c.replaces)
+	c.fills = r.review.Fills && !refreshes
+	return c.copyRun.begin(ctx, r)
 }
 
 func (c *databaseCopy) refused(ctx context.Context, r *localRun, err error) int {
-	c.declined = errors.Is(err, errNotFilled)
-	if c.declined {
-		fmt.Fprintln(r.t.err, err)
-		return exitCanceled
-	}
+	c.declined = errors.As(err, new(declinedError))
 	return c.copyRun.refused(ctx, r, err)
 }
 

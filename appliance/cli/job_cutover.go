@@ -13,6 +13,7 @@ import (
 	"seikan/appliance/api"
 	"seikan/db/state"
 	"seikan/engine/foundation/clock"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/runtime/cutover"
 )
 
@@ -171,27 +172,11 @@ func printCutover(w io.Writer, c state.Cutover) {
 	fmt.Fprintln(w, "The cutover is complete: later changes to the source are not copied.")
 }
 
-// warnOfCutover says that an action undoes what the application has written since a cutover.
-func warnOfCutover(t *terminal, at time.Time, action string) {
-	fmt.Fprintf(t.err, "warning: this copy was cut over at %s, so an application may be using its target;\n"+
-		"  %s overwrites the target with the old source\n", at.Local().Format(boxTime), action)
-}
-
-// warnIfCutOver is warnOfCutover for the job with a name, if its last run on this machine was cut over.
-func warnIfCutOver(ctx context.Context, t *terminal, name, action string) {
-	if name == "" || !hasLocalState() {
-		return
+// warnIfCutOver says that a repair undoes what the application has written since a cutover.
+func warnIfCutOver(ctx context.Context, t *terminal, inspection *jobs.Inspection) {
+	at, _ := inspection.CutOverAt(ctx) // the comparison reports a target that does not answer
+	if !at.IsZero() {
+		fmt.Fprintf(t.err, "warning: this copy was cut over at %s, so an application may be using its target;\n"+
+			"  a repair overwrites the target with the old source\n", at.Local().Format(boxTime))
 	}
-	_ = withLocal(ctx, t, func(l jobStore) error { // without a last run, there is nothing to warn of
-		jobs := l.(localJobs).l.Jobs
-		last, err := lastRun(ctx, jobs, name)
-		if err != nil {
-			return err
-		}
-		isCutOver, err := jobs.IsCutOver(ctx, last)
-		if isCutOver {
-			warnOfCutover(t, last.Finished, action)
-		}
-		return err
-	})
 }

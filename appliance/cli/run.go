@@ -18,6 +18,7 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/submit"
+	"seikan/engine/runtime/hazard"
 	"seikan/engine/runtime/master"
 )
 
@@ -35,6 +36,7 @@ type runRequest struct {
 	scheduled bool  // a start of a schedule
 	compat    bool  // called as seatunnel.sh: its log lines and blocks
 	cluster   bool  // a cluster runs it
+	intent    hazard.Intent
 
 	shown  map[string]string // variables, apart from secret ones
 	secret []string          // names of the others
@@ -58,6 +60,7 @@ func (r runRequest) request() submit.Request {
 	path := absolutePath(r.file)
 	out := submit.Request{Name: r.name, ID: cmp.Or(r.restore, r.id), Restore: r.restore != "", From: r.from, NoRepeat: r.noRepeat, Path: path}
 	out.Scheduled = r.scheduled
+	out.Intent = r.intent
 	if path != "" && !r.cluster {
 		out.Command, out.Variables = r.command(path), r.shown
 	}

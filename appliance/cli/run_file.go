@@ -2,11 +2,9 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"seikan/engine/jobfile/job"
-	"seikan/engine/plan"
 	"seikan/engine/runtime/master"
 )
 
@@ -29,13 +27,6 @@ func (f *fileRun) resumes(_ context.Context, r *localRun, last lastOfJob) (bool,
 	}
 	r.sayResumed(last, stoppedBySignal)
 	return true, nil
-}
-
-func (*fileRun) approve(ctx context.Context, r *localRun, p *plan.Plan) error {
-	if r.restore != "" {
-		return nil
-	}
-	return errors.Join(p.RefusedDeletions(ctx)...)
 }
 
 func (*fileRun) refused(ctx context.Context, r *localRun, err error) int { return r.refused(ctx, err) }

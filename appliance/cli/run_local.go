@@ -13,9 +13,11 @@ import (
 	filekit "seikan/engine/connector/framework/file"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/runtime/hazard"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/task"
 )
@@ -27,8 +29,6 @@ type runKind interface {
 	load(r *localRun) (*job.File, error)
 	// resumes decides for --restore last whether to continue the last run, which has ended.
 	resumes(ctx context.Context, r *localRun, last lastOfJob) (bool, error)
-	// approve returns why a planned job must not start. Nothing has been recorded or written.
-	approve(ctx context.Context, r *localRun, p *plan.Plan) error
 	// refused says why the job has not started, and returns the exit code. No other call follows.
 	refused(ctx context.Context, r *localRun, err error) int
 	// begin is called when the job is recorded.
@@ -52,9 +52,12 @@ type localRun struct {
 	jobFile   *job.File
 	abandoned *state.Job // the unfinished run that this one starts over; may be nil
 
+	review hazard.Review // once the job is planned
+
 	// Once the job is recorded:
-	run  *master.LocalRun
-	plan *plan.Plan
+	prepared *jobs.Prepared
+	run      *master.LocalRun
+	plan     *plan.Plan
 }
 
 // runJob runs a job to its end and returns the exit code.
@@ -159,27 +162,33 @@ func (r *localRun) submit(ctx context.Context) (release func(), code int) {
 		}
 	}
 	r.scan.begin(ctx, "Preparing")
-	run, p, release, err := r.state.SubmitIf(ctx, r.request(), r.jobFile, func(p *plan.Plan) error { return r.kind.approve(ctx, r, p) })
+	confirm := func(review hazard.Review) error { return r.confirm(ctx, review) }
+	run, prepared, release, err := r.state.SubmitIf(ctx, r.request(), r.jobFile, confirm)
 	if err != nil {
 		r.scan.end()
 		r.digest.flush(true)
 		return nil, r.kind.refused(ctx, r, err)
 	}
-	r.run, r.plan = run, p
+	r.run, r.prepared = run, prepared
+	r.plan = prepared.Plan
 	return release, exitOK
 }
 
 // refused is runKind.refused for the errors that all kinds have.
 func (r *localRun) refused(ctx context.Context, err error) int {
+	code := cmp.Or(hazardExits[hazard.KindOf(err)], exitFailed)
 	switch {
-	case errors.As(err, new(conf.Diagnostics)), errors.As(err, new(plugin.RefusedDeletion)):
+	case errors.As(err, new(declinedError)):
+		fmt.Fprintln(r.t.err, err)
+		return exitCanceled
+	case errors.As(err, new(conf.Diagnostics)), errors.As(err, new(plugin.RefusedDeletion)), code == exitConfig:
 		configError(r.t, r.log, r.runRequest, err, r.jobFile)
 		return exitConfig
 	case ctx.Err() != nil:
 		return exitCanceled
 	}
 	r.t.show(r.explainRefusal(err), submit.Excerpts(r.jobFile))
-	return exitFailed
+	return code
 }
 
 // announce prints the warnings of the plan, and says that the job starts.

@@ -50,6 +50,7 @@ func TestSSHTunnel(t *testing.T) {
 	s := newBastion(t, "partssftp")
 	t.Run("logins", s.testLogins)
 	t.Run("identity", s.testIdentity)
+	t.Run("same table", s.testSameTable)
 	t.Run("MongoDB", s.testMongoDB)
 }
 
@@ -102,6 +103,15 @@ func (s bastion) testLogins(t *testing.T) {
 	b.run(append(set, s.options()...)...).check(t, 0, nil, nil)
 	b.run("copy", "@shop/orders", "-").check(t, 0, []string{"1\n2\n"}, nil)
 	b.run("copy", "@shop/orders", "-", "--set", "ssh_host=localhost").check(t, 2, nil, []string{"cannot be set together with connection"})
+}
+
+func (s bastion) testSameTable(t *testing.T) {
+	shop := newPostgres(t, "tunnel_same", twoOrders)
+	args := []string{"copy", shop.url + "/orders", behind(shop.url) + "/orders", "--replace", "--limit", "1"}
+	newBench(t).run(append(args, s.flags("sink")...)...).check(t, 3, nil, []string{"would overwrite what it reads"})
+	if got := shop.value("SELECT count(*)::text FROM orders"); got != "2" {
+		t.Errorf("the source has %s of its 2 rows", got)
+	}
 }
 
 // The cursor of one database must not hide the rows of another that has the same address behind another SSH server.

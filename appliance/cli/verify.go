@@ -134,8 +134,8 @@ func (r verifyRequest) compareHere(ctx context.Context, t *terminal, service *jo
 		differences, err := inspection.CompareDefinitions(ctx)
 		return r.showDefinitions(t, differences, err)
 	}
-	if env := inspection.Plan.Env; r.Repair && env.Streaming && subject.Run.ID == "" { // the repair of a run is refused instead
-		warnIfCutOver(ctx, t, env.JobName, "a repair")
+	if r.Repair && subject.Run.ID == "" { // the repair of a run is refused instead
+		warnIfCutOver(ctx, t, inspection)
 	}
 	var c *verify.Comparison
 	return r.follow(ctx, t, excerpts, func() (_ []verify.Compared, err error) {

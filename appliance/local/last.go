@@ -20,7 +20,6 @@ import (
 	"seikan/engine/foundation/secret"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plugin/incremental"
-	"seikan/engine/runtime/task"
 )
 
 // Last returns the last run of the same job, and false if it has not run before.
@@ -112,26 +111,4 @@ func (l *State) RecordUnstarted(ctx context.Context, name, mode, cause string) e
 		return err
 	}
 	return errors.Join(l.Jobs.RecordUnstarted(ctx, s, secret.Conceal(cause)), unlock(f))
-}
-
-// runsExamined is how many runs LastFinished looks at.
-const runsExamined = 1000
-
-// LastFinished returns when a job has last finished, provided that all later runs have failed before their first row. Otherwise
-// it returns the zero time.
-func (l *State) LastFinished(ctx context.Context, i submit.Identity) (time.Time, error) {
-	runs, err := l.Jobs.SameJob(ctx, i.Name, i.File, runsExamined)
-	for _, run := range runs {
-		if run.Status == state.Finished {
-			return run.Finished, nil
-		}
-		counters, err := l.Counters(run)
-		if err != nil || run.Status != state.Failed || task.Sum(counters, "SourceReceivedCount") > 0 {
-			return time.Time{}, err
-		}
-		if checkpoints, err := l.Jobs.Checkpoints(ctx, run.ID, 1); err != nil || len(checkpoints) > 0 {
-			return time.Time{}, err
-		}
-	}
-	return time.Time{}, err
 }

@@ -6,6 +6,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/manage/submit"
+	"seikan/engine/runtime/hazard"
 )
 
 func TestAFailureBeforeTheFirstRowIsNotTheLastRun(t *testing.T) {
@@ -37,11 +38,11 @@ func TestAFailureBeforeTheFirstRowIsNotTheLastRun(t *testing.T) {
 		t.Errorf("%d jobs are kept: %v", len(all), err)
 	}
 	run("2", "", state.Failing, state.Failed)
-	if at, err := l.LastFinished(ctx, same); at.IsZero() {
+	if _, found, err := hazard.LastFinished(ctx, l.Jobs, same.Name, ""); !found {
 		t.Errorf("a run without rows hides the finished one: %v", err)
 	}
 	run("3", `{"SourceReceivedCount#t":1}`, state.Failing, state.Failed)
-	if at, err := l.LastFinished(ctx, same); !at.IsZero() || err != nil {
+	if _, found, err := hazard.LastFinished(ctx, l.Jobs, same.Name, ""); found || err != nil {
 		t.Errorf("a run with rows does not count: %v", err)
 	}
 }

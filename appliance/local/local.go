@@ -18,9 +18,11 @@ import (
 	"seikan/db/state"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/plugin/connpool"
+	"seikan/engine/runtime/hazard"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/rejected"
 	blobs "seikan/storage/local"
@@ -167,14 +169,18 @@ func (l *State) Reap(ctx context.Context) error {
 
 // Submit plans a job and starts it. The caller must call release when the job has ended.
 func (l *State) Submit(ctx context.Context, r submit.Request, file *job.File) (run *master.LocalRun, p *plan.Plan, release func(), err error) {
-	return l.SubmitIf(ctx, r, file, func(*plan.Plan) error { return nil })
+	run, prepared, release, err := l.SubmitIf(ctx, r, file, func(hazard.Review) error { return nil })
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	return run, prepared.Plan, release, nil
 }
 
-// SubmitIf is Submit for a job that starts only if approve accepts its plan. Otherwise it records and writes nothing,
-// and returns the error of approve.
+// SubmitIf is Submit for a job that starts only if confirm accepts its hazards. Otherwise it records and writes nothing,
+// and returns the error of confirm.
 func (l *State) SubmitIf(
-	ctx context.Context, r submit.Request, file *job.File, approve func(*plan.Plan) error,
-) (run *master.LocalRun, p *plan.Plan, release func(), err error) {
+	ctx context.Context, r submit.Request, file *job.File, confirm func(hazard.Review) error,
+) (run *master.LocalRun, prepared *jobs.Prepared, release func(), err error) {
 	if r.ID == "" {
 		r.ID = l.ids.Next()
 	}
@@ -203,18 +209,18 @@ func (l *State) SubmitIf(
 	}
 	service := l.Service()
 	service.Host.Connections = pool
-	prepared, err := service.Prepare(ctx, j, m.Log)
+	prepared, err = service.Prepare(ctx, j, m.Log)
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	p = prepared.Plan
-	if err = approve(p); err != nil {
+	if err = prepared.Review(ctx, confirm); err != nil {
 		return nil, nil, nil, err
 	}
 	if err = prepared.CheckStart(ctx); err != nil {
 		return nil, nil, nil, err
 	}
 	m.Plan, m.Verify = prepared.PlanStarted, prepared.VerifyCutover
+	m.Guard = prepared.Guard
 	f, err := l.lock(j.ID)
 	if err != nil {
 		return nil, nil, nil, err
@@ -235,8 +241,8 @@ func (l *State) SubmitIf(
 		pool.Close()
 		_ = unlock(f) // if the file cannot be removed, the kernel still releases the lock
 	}
-	run, err = m.Start(ctx, p, row, j.Restore)
-	return run, p, release, err
+	run, err = m.Start(ctx, prepared.Plan, row, j.Restore)
+	return run, prepared, release, err
 }
 
 // redactKeepingTemplates is redact for a new record, from which a repair must know the options that had variables.

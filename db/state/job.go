@@ -72,6 +72,8 @@ type Submit struct {
 	// NoCursors indicates, for a new job, that it neither uses nor moves cursors and lists of delivered files, also when it is
 	// restored. Nodes before 0.3.0 ignore it, so the caller must refuse it until all nodes are upgraded.
 	NoCursors bool `json:",omitempty"`
+	// StartsOver indicates, for a new job, that its user has asked to start over, even if the targets were cut over.
+	StartsOver bool `json:"-"`
 	// Node is the address of the worker that accepted a new job, or saved its version. A job with local files may run there.
 	Node string `json:",omitempty"`
 	// Parameters are the values that were filled into Text. The audit event of a new job records them.
@@ -130,6 +132,9 @@ func (j *Jobs) creation(ctx context.Context, s Submit, op string) ([]db.Statemen
 	}
 	if s.NoCursors {
 		out = append(out, db.S("UPDATE job SET no_cursors = 1 WHERE id = ?", s.ID))
+	}
+	if s.StartsOver {
+		out = append(out, j.Notes(s.ID).insert(StartsOverNote, "true"))
 	}
 	out = append(out, j.keepSubmitNode(ctx, s)...)
 	out = append(out, j.auditOfSubmit(ctx, s)...)

@@ -35,10 +35,14 @@ func (n Notes) Set(ctx context.Context, key, text string) error {
 		}
 		return []db.Statement{
 			db.S("DELETE FROM save_mode WHERE job_id = ? AND sink = ?", n.jobID, notePrefix+key),
-			db.S("INSERT INTO save_mode(job_id, sink, table_name, done_ms) VALUES (?, ?, ?, ?)",
-				n.jobID, notePrefix+key, text, n.jobs.now().UnixMilli()),
+			n.insert(key, text),
 		}, nil
 	})
+}
+
+func (n Notes) insert(key, text string) db.Statement {
+	return db.S("INSERT INTO save_mode(job_id, sink, table_name, done_ms) VALUES (?, ?, ?, ?)",
+		n.jobID, notePrefix+key, text, n.jobs.now().UnixMilli())
 }
 
 // Claim sets the text of a key that has none, and reports whether the key has this text.
@@ -82,3 +86,6 @@ func (j *Jobs) ForgetSaveMode(ctx context.Context, jobID, sink, table string) er
 		return []db.Statement{db.S(forget, jobID, sink, table)}, nil
 	})
 }
+
+// StartsOverNote is the key of the note that Submit.StartsOver sets.
+const StartsOverNote = "starts over"

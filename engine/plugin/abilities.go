@@ -12,6 +12,7 @@ type ResolvedSource struct {
 
 	// Planning.
 	DataReader        DataReader
+	ServerIdentifier  ServerIdentifier
 	KeyedSource       KeyedSource
 	ListedSource      ListedSource
 	Qualifier         Qualifier
@@ -45,6 +46,7 @@ type ResolvedSource struct {
 func ResolveSource(s Source) ResolvedSource {
 	out := ResolvedSource{Source: s}
 	out.DataReader, _ = s.(DataReader)
+	out.ServerIdentifier, _ = s.(ServerIdentifier)
 	out.KeyedSource, _ = s.(KeyedSource)
 	out.ListedSource, _ = s.(ListedSource)
 	out.Qualifier, _ = s.(Qualifier)
@@ -150,11 +152,12 @@ type ResolvedSink struct {
 	LedgerSink        LedgerSink
 
 	// Describing the target.
-	TargetInspector TargetInspector
-	Examiner        Examiner
-	FillingSink     FillingSink
-	InstantTarget   InstantTarget
-	LimitedSink     LimitedSink
+	TargetInspector  TargetInspector
+	Examiner         Examiner
+	DataWriter       DataWriter
+	ServerIdentifier ServerIdentifier
+	InstantTarget    InstantTarget
+	LimitedSink      LimitedSink
 
 	// Save modes.
 	TablePreparer   TablePreparer
@@ -195,7 +198,8 @@ func ResolveSink(s Sink) ResolvedSink {
 	out.LedgerSink, _ = s.(LedgerSink)
 	out.TargetInspector, _ = s.(TargetInspector)
 	out.Examiner, _ = s.(Examiner)
-	out.FillingSink, _ = s.(FillingSink)
+	out.DataWriter, _ = s.(DataWriter)
+	out.ServerIdentifier, _ = s.(ServerIdentifier)
 	out.InstantTarget, _ = s.(InstantTarget)
 	out.LimitedSink, _ = s.(LimitedSink)
 	out.TablePreparer, _ = s.(TablePreparer)
@@ -223,6 +227,7 @@ func ResolveSink(s Sink) ResolvedSink {
 type ResolvedJoinedSink struct {
 	Joined JoinedSink
 
+	Surveyor       Surveyor
 	JoinedPreparer JoinedPreparer
 	JoinedCounter  JoinedCounter
 	RuleChecker    RuleChecker
@@ -234,6 +239,7 @@ type ResolvedJoinedSink struct {
 // ResolveJoinedSink finds the abilities of a JoinedSink.
 func ResolveJoinedSink(j JoinedSink) ResolvedJoinedSink {
 	out := ResolvedJoinedSink{Joined: j}
+	out.Surveyor, _ = j.(Surveyor)
 	out.JoinedPreparer, _ = j.(JoinedPreparer)
 	out.JoinedCounter, _ = j.(JoinedCounter)
 	out.RuleChecker, _ = j.(RuleChecker)

@@ -5,8 +5,7 @@ import "context"
 // Dropper is a Sink that can delete its target, or a column of it, after a change of the job has left that behind. It is made
 // without a source and outside any run.
 type Dropper interface {
-	// Writes identifies the target. It returns the zero Dataset if the options do not name one.
-	Writes(ctx context.Context) Dataset
+	DataWriter
 	// FindDrop returns the deletion of the column that has this name in the sink's input, or with "" that of the target. It changes
 	// nothing, and returns the zero Drop if there is nothing to delete. The error is permanent if the sink cannot delete it.
 	FindDrop(ctx context.Context, column string) (Drop, error)

@@ -84,6 +84,9 @@ type Task struct {
 	Emptied func(table string)
 	// Created tells the engine that TablePreparer.PrepareTable has created a target that was missing. It may be nil.
 	Created func()
+	// LoadNote describes a run that appends rows, for the save modes of a Surveyor. They record it in the target until the run
+	// finishes. It may be nil.
+	LoadNote []byte
 	// Notes is nil outside the tasks of a job.
 	Notes Notes
 	// History is for the enumerator of a source with the trait OnlyNew. It is nil if there are no earlier runs to consider.

@@ -90,6 +90,9 @@ func TestAFinishedCutoverProtectsItsTarget(t *testing.T) {
 			code    int
 		}{
 			{"the same copy", follow(), 1},
+			{"--replace", follow("--replace"), 1},
+			{"a batch copy", []string{"copy", source.address(), target.address(), "--replace"}, 1},
+			{"the printed file", []string{"run", s.write("shop.conf", s.run(follow("--print")...))}, 1},
 			{"the same cutover", follow("--cutover"), 0},
 		} {
 			if r := s.try("", c.command...); r.code != c.code || !strings.Contains(r.stderr, "was cut over") {

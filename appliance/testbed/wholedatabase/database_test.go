@@ -38,24 +38,28 @@ func newDatabase(t *testing.T, kind, script string) (d database) {
 		prefix := strings.ToUpper(kind)
 		name := fmt.Sprintf("whole_%d_%d", os.Getpid(), databases.Add(1))
 		env := parts.Env(t, kind, prefix+"_ADDR", prefix+"_USER", prefix+"_PASSWORD", prefix+"_DB")
-		server := fmt.Sprintf("://%s:%s@%s/", env[prefix+"_USER"], env[prefix+"_PASSWORD"], env[prefix+"_ADDR"])
-		open := func(name string) database {
-			if kind == "postgres" {
-				return database{t, "postgresql" + server + name, []string{"psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-F", " ", "postgresql" + server + name}}
-			}
-			host, port, _ := net.SplitHostPort(env[prefix+"_ADDR"])
-			// With TLS, the client spends most of its time reading the system's certificates.
-			client := []string{"mariadb", "--no-defaults", "--skip-ssl", "-BN", "-h", host, "-P", port,
-				"-u", env[prefix+"_USER"], "-p" + env[prefix+"_PASSWORD"], name}
-			return database{t, "mysql" + server + name, client}
-		}
-		admin := open(env[prefix+"_DB"])
+		admin := databaseAt(t, kind, env, env[prefix+"_DB"])
 		admin.run("CREATE DATABASE " + name)
 		t.Cleanup(func() { admin.run("DROP DATABASE " + name + map[string]string{"postgres": " WITH (FORCE)"}[kind]) })
-		d = open(name)
+		d = databaseAt(t, kind, env, name)
 	}
 	d.run(script)
 	return d
+}
+
+// databaseAt returns an existing database of the server that env describes.
+func databaseAt(t *testing.T, kind string, env map[string]string, name string) database {
+	prefix := strings.ToUpper(kind)
+	server := fmt.Sprintf("://%s:%s@%s/", env[prefix+"_USER"], env[prefix+"_PASSWORD"], env[prefix+"_ADDR"])
+	if kind == "postgres" {
+		url := "postgresql" + server + name
+		return database{t, url, []string{"psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-F", " ", url}}
+	}
+	host, port, _ := net.SplitHostPort(env[prefix+"_ADDR"])
+	// With TLS, the client spends most of its time reading the system's certificates.
+	client := []string{"mariadb", "--no-defaults", "--skip-ssl", "-BN", "-h", host, "-P", port,
+		"-u", env[prefix+"_USER"], "-p" + env[prefix+"_PASSWORD"], name}
+	return database{t, "mysql" + server + name, client}
 }
 
 func (d database) try(script string) (string, error) {
@@ -93,7 +97,7 @@ func (d database) refuses(statement, why string) {
 	}
 }
 
-// expectNoLeftovers checks that only the ledger and the record of created triggers remain of a job's own tables.
+// expectNoLeftovers checks that only the ledger and the records of created triggers and of a cutover remain of a job's own tables.
 func (d database) expectNoLeftovers() {
 	d.t.Helper()
 	list := map[string]string{"psql": "SELECT tablename FROM pg_tables", "mariadb": "SHOW TABLES", "sqlite3": "SELECT name FROM sqlite_schema WHERE type = 'table'"}[d.client[0]]
@@ -101,7 +105,7 @@ func (d database) expectNoLeftovers() {
 	if strings.Contains(tables, "seikan_created") {
 		d.expect("SELECT DISTINCT kind FROM seikan_created WHERE kind <> 'lasting trigger'", "trigger")
 	}
-	if strings.Contains(strings.NewReplacer("seikan_ledger", "", "seikan_created", "").Replace(tables), "seikan_") {
+	if strings.Contains(strings.NewReplacer("seikan_ledger", "", "seikan_created", "", "seikan_targets", "").Replace(tables), "seikan_") {
 		d.t.Errorf("tables of the job are left: %s", tables)
 	}
 }

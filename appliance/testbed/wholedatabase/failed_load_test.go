@@ -5,10 +5,13 @@ package wholedatabase
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/seeds"
+	"seikan/appliance/testbed/wait"
 )
 
 // checkedTable has no key, and a row that no copy has written.
@@ -97,4 +100,80 @@ func TestARefusedBatchIsNotRepeatedWithoutRollback(t *testing.T) {
 	d.run("DELETE FROM t; ALTER TABLE t ENGINE = InnoDB")
 	load(0, 1, 2000, -1, "--set", "dirty.max-count=1")
 	d.expect(countIDs, "1999 1999")
+}
+
+// killDuringCommit kills a load while the server waits in its commit. The commit succeeds once the table hold is empty.
+func killDuringCommit(t *testing.T, d database, state string, args []string) {
+	t.Helper()
+	d.run(`CREATE TABLE hold (); INSERT INTO hold DEFAULT VALUES; CREATE SEQUENCE seen;
+CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
+  WHILE EXISTS (SELECT FROM hold) LOOP PERFORM nextval('seen'), pg_sleep(0.02); END LOOP; RETURN NULL; END$$;
+CREATE CONSTRAINT TRIGGER slow AFTER INSERT ON t INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION pass()`)
+	load := testbed.StartBackground(t, state, filepath.Join(t.TempDir(), "output"), args...)
+	wait.For(t, "the load commits", func() bool { return d.run("SELECT is_called FROM seen") == "t" })
+	load.Kill()
+}
+
+func TestP16ARepeatedLoadSeesTheCommitOfAKilledOne(t *testing.T) {
+	t.Parallel()
+	for _, machine := range []string{"same", "other"} {
+		t.Run(machine, func(t *testing.T) {
+			t.Parallel()
+			d := newDatabase(t, "postgres", fmt.Sprintf(checkedTable, ""))
+			const rows = "id,n\n1,1\n2,1\n"
+			state := t.TempDir()
+			args := []string{"copy", csvFile(t, rows), d.url + "/t"}
+			killDuringCommit(t, d, state, args)
+			if machine == "other" {
+				state = t.TempDir()
+				args[1] = csvFile(t, rows)
+			}
+			output := filepath.Join(t.TempDir(), "output")
+			repeated := testbed.StartBackground(t, state, output, args...)
+			const blocked = "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'"
+			wait.For(t, "the second load waits for the commit", func() bool { return d.run(blocked) == "1" })
+			d.run("DELETE FROM hold")
+			<-repeated.Ended
+			contains(t, read(t, output), "nothing was written")
+			d.expect(countIDs, "3 3")
+
+			d.run("DELETE FROM t WHERE id > 0")
+			seikan(t, state, 0, args...)
+			seikan(t, state, 0, args...) // a finished load is repeated on purpose
+			d.expect(countIDs, "5 3")
+		})
+	}
+}
+
+func TestP16ALoadThatWasKilledBeforeItsCommitIsRepeated(t *testing.T) {
+	t.Parallel()
+	d := newDatabase(t, "postgres", fmt.Sprintf(checkedTable, ""))
+	state := t.TempDir()
+	args := []string{"copy", csvFile(t, "id,n\n1,1\n2,1\n"), d.url + "/t"}
+	killDuringCommit(t, d, state, args)
+	d.run(`SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid();
+		DELETE FROM hold; INSERT INTO t VALUES (9, 9)`)
+	seikan(t, state, 0, args...)
+	d.expect(countIDs, "4 4")
+}
+
+func TestP15ARestartEmptiesOnlyTheRowsOfItsCopy(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{"postgres", "mariadb", "sqlite"} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			source := newDatabase(t, kind, `CREATE TABLE audit (n int); INSERT INTO audit VALUES (1), (2);
+				CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)`)
+			target := newDatabase(t, kind, "CREATE TABLE t (id int PRIMARY KEY CHECK (id > 1))")
+			args := []string{"copy", source.url, target.url, "--set", "dirty.max-count=1", "--set", "parallelism=1"}
+			seikan(t, t.TempDir(), 1, append(args, "--strict")...) // with one writer, it fails after its last row
+			target.run("INSERT INTO audit VALUES (9)")
+			contains(t, seikan(t, t.TempDir(), 1, args...), "another program may have written", "--replace")
+			target.expect("SELECT n FROM audit ORDER BY n", "1, 2, 9")
+
+			target.run("DELETE FROM audit WHERE n = 9")
+			contains(t, seikan(t, t.TempDir(), 0, args...), "its rows are deleted and copied again")
+			target.expect("SELECT n FROM audit ORDER BY n", "1, 2")
+		})
+	}
 }

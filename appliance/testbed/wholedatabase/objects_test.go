@@ -12,7 +12,7 @@ import (
 func (d database) dumpLines() []string {
 	d.t.Helper()
 	out, err := exec.Command("pg_dump", "--schema-only", "--no-owner", "--no-privileges",
-		"-T", "seikan_ledger", "-T", "seikan_created", d.url).CombinedOutput()
+		"-T", "seikan_ledger", "-T", "seikan_created", "-T", "seikan_targets", d.url).CombinedOutput()
 	if err != nil {
 		d.t.Fatalf("pg_dump: %v: %s", err, out)
 	}

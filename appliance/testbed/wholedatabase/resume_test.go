@@ -84,9 +84,8 @@ CREATE TABLE z (id int PRIMARY KEY, day date); INSERT INTO z VALUES (1, 'infinit
 CREATE TABLE b (id int PRIMARY KEY); INSERT INTO b VALUES (8)`)
 	state := t.TempDir()
 	seikan(t, state, 1, "copy", source.url, target.url)
-	target.run("INSERT INTO a VALUES (1)") // in case no transaction was committed
 	source.run("UPDATE z SET day = NULL; UPDATE a SET n = -n")
-	contains(t, seikan(t, state, 0, "copy", source.url, target.url), "its rows are deleted and copied again")
+	seikan(t, state, 0, "copy", source.url, target.url)
 	target.expect("SELECT count(*), max(n) FROM a; SELECT id FROM z", "20000 -1, 1")
 	target.expect("SELECT n FROM a_old; SELECT id FROM b", "7, 8")
 }

@@ -104,6 +104,12 @@ func newClient(job plugin.Job, opts *option.Values) (*client, error) {
 
 func (c *client) Address() string { return c.hosts[0].Host }
 
+// ServerID implements warehouse.Identifier. A clone has the same UUID, but another host or port.
+func (c *client) ServerID(ctx context.Context) string {
+	rows, _ := c.Query(ctx, "SELECT serverUUID(), hostName(), tcpPort()") // the job reports an outage
+	return strings.Join(slices.Concat(rows...), " ")
+}
+
 func (*client) Quote(name string) string { return quote(name) }
 
 func quote(name string) string { return "`" + nameEscapes.Replace(name) + "`" }

@@ -5,6 +5,7 @@ package clickhouse
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"testing"
 
 	"seikan/appliance/testbed/contract"
@@ -44,6 +45,8 @@ func TestAFailedReplaceKeepsTheOldData(t *testing.T) {
 	s.Fails("does not fit", s.Writes(contract.Numbered(1, 1)+`{"name":"no key"}`, recreate))
 	s.returns("SHOW CREATE TABLE t", definition)
 	s.Must(s.Writes(contract.Numbered(7, 7), recreate))
+	otherAddress := strings.Replace(recreate, "127.0.0.1", "localhost", 1)
+	s.Fails("overwrite what it reads", s.Run("run", s.Job("", s.block(`sql = "SELECT id, name FROM t WHERE id = 0"`), otherAddress)))
 	s.returns("SELECT id, _is_deleted FROM t FINAL", "7 0")
 	s.returns(noStaging, "0")
 }

@@ -36,8 +36,9 @@ type source struct {
 }
 
 var (
-	_ plugin.DataReader = (*source)(nil)
-	_ plugin.TableNamer = (*source)(nil)
+	_ plugin.DataReader       = (*source)(nil)
+	_ plugin.ServerIdentifier = (*source)(nil)
+	_ plugin.TableNamer       = (*source)(nil)
 )
 
 type sourceTable struct {
@@ -132,6 +133,8 @@ func (s *source) find(table string) *sourceTable {
 }
 
 func (s *source) NameOf(table string) (system, name string) { return s.client.Address(), table }
+
+func (s *source) ServerID(ctx context.Context) string { return s.client.ServerID(ctx) }
 
 func (s *source) Reads(ctx context.Context) (out []plugin.Dataset) {
 	for _, t := range s.tables {

@@ -231,6 +231,7 @@ db.command("createUser", "ann", pwd="p%z @/+:", roles=["narrow"])`)
 		s.Fails("collection guards."+name, s.Run("run", s.Job("", s.block("collection = "+name), wipe)))
 	}
 	s.Fails("same database", s.Run("copy", s.url(""), s.url("")))
+	s.Fails("overwrite what it reads", s.Run("copy", s.url("/a"), s.url("/a")))
 	s.Fails("does not exist", s.Run("copy", s.url("/missing"), "out.csv"))
 	s.Fails("no table matches typo", s.Run("copy", s.url(""), "out/", "--tables", "a,typo"))
 	s.Must(s.Reads("", fmt.Sprintf(`MongoDB { uri = "%s/guards", username = ann, password = "p%%z @/+:", collection = a }`, s.root), `{"_id":1}`))

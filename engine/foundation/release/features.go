@@ -14,8 +14,6 @@ const (
 	SurveyedTargets Feature = "0.5.0"
 	// QueryTableNames names the rows of a query after the table that it reads.
 	QueryTableNames Feature = "0.5.0"
-	// OwnedSwaps swaps a table automatically only if the job owns all of its rows and columns.
-	OwnedSwaps Feature = "0.5.0"
 )
 
 // The features of 0.4.0.

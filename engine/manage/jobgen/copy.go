@@ -16,6 +16,7 @@ import (
 	"seikan/engine/record"
 	"seikan/engine/record/infer"
 	"seikan/engine/record/textvalue"
+	"seikan/engine/runtime/hazard"
 	"seikan/engine/transform/expr/syntax"
 )
 
@@ -40,7 +41,7 @@ type Job struct {
 	// Provisional indicates that the types come from a sample, and that the job fails with a plugin.Mismatch if other rows contradict them.
 	Provisional bool
 	// Load is nil unless the job adds the rows of files to a table without using a key.
-	Load *Load
+	Load *hazard.Load
 
 	tables []table
 }

@@ -11,33 +11,30 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
+	"seikan/engine/runtime/hazard"
 )
 
-// Load is a copy that appends the rows of files to a table. It cannot be resumed, because the files may be corrected after a failure.
-type Load struct {
-	// Atomic indicates that the rows are written in one transaction.
-	Atomic bool
-	// IntoEmpty indicates that the target of an Atomic load has no rows.
-	IntoEmpty bool
-
+// loadInput is the hazard.Input of a copy.
+type loadInput struct {
 	source plugin.Source
 	masked bool
 }
 
-// planLoad returns nil if the copy is no Load. Otherwise, it makes the sink use one transaction if that is possible.
-func (c Copy) planLoad(tables []table, sink *conf.Node) *Load {
+// planLoad returns nil if the copy is no hazard.Load. Otherwise, it makes the sink use one transaction if that is possible.
+func (c Copy) planLoad(tables []table, sink *conf.Node) *hazard.Load {
 	const option = "single_transaction"
 	source := tables[0].Source
 	if !c.From.hasFiles() || c.To.hasFiles() || source.Traits().OnlyNew || !c.appends(sink) {
 		return nil
 	}
+	input := loadInput{source: source, masked: c.Choices.hasMasks()}
 	transactional := !slices.ContainsFunc(tables, func(t table) bool { return !t.stored.Transactional })
 	if transactional && !c.To.sets(option) && !c.setsCommits() {
 		sink.Put(option, true)
 		hasRows := slices.ContainsFunc(tables, func(t table) bool { return t.stored.HasRows })
-		return &Load{Atomic: true, IntoEmpty: !hasRows, source: source, masked: c.Choices.hasMasks()}
+		return &hazard.Load{Input: input, Atomic: true, IntoEmpty: !hasRows}
 	}
-	return &Load{source: source, masked: c.Choices.hasMasks()}
+	return &hazard.Load{Input: input}
 }
 
 // appends reports whether the options of a sink make it append-only.
@@ -58,9 +55,8 @@ func (c Copy) setsCommits() bool {
 // sampledRows is the greatest size of a Sample.
 const sampledRows = 100
 
-// Sample returns the hashes of the first rows, by which Contains recognizes the input after a correction. It is empty if
-// columns are masked, because their values could be guessed from the hashes.
-func (l *Load) Sample(ctx context.Context) (sample []uint64) {
+// Sample implements hazard.Input. It is empty if columns are masked, because their values could be guessed from the hashes.
+func (l loadInput) Sample(ctx context.Context) (sample []uint64) {
 	if l.masked {
 		return nil
 	}
@@ -71,8 +67,8 @@ func (l *Load) Sample(ctx context.Context) (sample []uint64) {
 	return sample
 }
 
-// Contains reports whether the input has at least half of the rows of a sample. That is true of an empty one.
-func (l *Load) Contains(ctx context.Context, sample []uint64) (bool, error) {
+// Contains implements hazard.Input.
+func (l loadInput) Contains(ctx context.Context, sample []uint64) (bool, error) {
 	missing := map[uint64]bool{}
 	for _, hash := range sample {
 		missing[hash] = true
@@ -86,7 +82,7 @@ func (l *Load) Contains(ctx context.Context, sample []uint64) (bool, error) {
 }
 
 // eachHash calls more with the hash of each readable row, until it returns false.
-func (l *Load) eachHash(ctx context.Context, more func(hash uint64) bool) error {
+func (l loadInput) eachHash(ctx context.Context, more func(hash uint64) bool) error {
 	enough := errors.New("enough rows")
 	task := checkTask(func(plugin.DirtyRow) error { return nil })
 	err := plugin.ReadAll(ctx, l.source, task, func(b *record.Batch) error {

@@ -29,7 +29,12 @@ func (s *Service) Check(ctx context.Context, d Draft) (*plan.Plan, conf.Diagnost
 	if d.Lenient {
 		dryRun = task.LenientDryRun
 	}
-	return p, dryRun(ctx, p, past, cmp.Or(d.Log, slog.New(slog.DiscardHandler))), nil
+	log := cmp.Or(d.Log, slog.New(slog.DiscardHandler))
+	refusals, err := s.checkHazards(ctx, d, p, log)
+	if err != nil {
+		return nil, nil, err
+	}
+	return p, append(refusals, dryRun(ctx, p, past, log)...), nil
 }
 
 // pastOf returns the version that is stored with the cursors of a draft's job. A run adapts the targets of that version.
@@ -38,13 +43,24 @@ func (s *Service) pastOf(ctx context.Context, d Draft, p *plan.Plan) (past task.
 	if s.State == nil || !slices.ContainsFunc(p.Pipelines, readsOnlyNew) {
 		return past, nil
 	}
-	if visible, err := s.identityOfDraft(ctx, d); err != nil || visible == "" {
+	same, err := s.visibleIdentity(ctx, d)
+	if err != nil || same == (submit.Identity{}) {
 		return past, err
+	}
+	past.Version, _, err = incremental.StoredVersion(ctx, s.Blobs, same.Name, same.File)
+	return past, err
+}
+
+// visibleIdentity returns the identity of a draft's job, or the zero Identity if the caller of ctx may not see its runs.
+func (s *Service) visibleIdentity(ctx context.Context, d Draft) (submit.Identity, error) {
+	if s.State != nil {
+		if visible, err := s.identityOfDraft(ctx, d); err != nil || visible == "" {
+			return submit.Identity{}, err
+		}
 	}
 	j, err := submit.FromFile(submit.Request{Name: d.Name, Path: d.Path}, d.File)
 	if err != nil {
-		return past, err
+		return submit.Identity{}, err
 	}
-	past.Version, _, err = incremental.StoredVersion(ctx, s.Blobs, j.Identity().Name, j.Identity().File)
-	return past, err
+	return j.Identity(), nil
 }

@@ -21,6 +21,7 @@ import (
 	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/cutover"
 	"seikan/engine/runtime/fault"
+	"seikan/engine/runtime/hazard"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/task"
 )
@@ -155,7 +156,8 @@ func (s *Service) PlanVersion(ctx context.Context, row state.Job) (p *plan.Plan,
 
 // Prepared is a job of local mode that has been planned. Local mode plans before it submits, because it stores no secrets.
 type Prepared struct {
-	Plan *plan.Plan
+	Plan  *plan.Plan
+	Guard *hazard.Guard
 
 	service *Service
 	job     *submit.Job
@@ -181,7 +183,9 @@ func (s *Service) Prepare(ctx context.Context, j *submit.Job, log *slog.Logger) 
 	if err != nil {
 		return nil, err
 	}
-	return &Prepared{Plan: p, service: s, job: j, common: common}, nil
+	guard := s.guard(p, j.ID, j.Identity())
+	guard.Intent = j.Intent
+	return &Prepared{Plan: p, Guard: guard, service: s, job: j, common: common}, nil
 }
 
 // CheckStart returns an error if another job uses what a source needs, or if the job reads only what is new and an earlier run

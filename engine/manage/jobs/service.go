@@ -3,7 +3,8 @@
 // cluster, REST and the console call it on a node.
 //
 // Start reading at plan.go, which is the only place that fills a plugin.Job and calls plan.Build. submit.go records and restores
-// runs, control.go passes requests to them, and inspect.go reads and corrects their targets.
+// runs, control.go passes requests to them, and inspect.go reads and corrects their targets. hazards.go shows a front end what the
+// guard of a run has found.
 //
 // A guard must never be left to a front end. A repair or a retry must never write what the present version of the job
 // excludes or masks, or overwrite the targets of a job that was cut over.

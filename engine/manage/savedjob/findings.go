@@ -13,6 +13,7 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
+	"seikan/engine/runtime/hazard"
 	"seikan/engine/runtime/task"
 )
 
@@ -35,10 +36,13 @@ type GuaranteeChange struct {
 // adviseWithin limits a trial whose result can only be a warning.
 const adviseWithin = 10 * time.Second
 
-// findingsOf prepares the targets of a plan without writing.
-func findingsOf(ctx context.Context, built *plan.Plan, past task.Past) (findings []Finding) {
-	for _, p := range task.DryRun(ctx, built, past, slog.New(slog.DiscardHandler)) {
-		findings = append(findings, Finding{Message: p.Message, MessageParts: p.MessageParts, Statement: p.Statement, Certain: !p.Warning})
+// findingsOf asks the guard of a trial's run, and prepares its targets without writing.
+func (p Planner) findingsOf(ctx context.Context, t Trial, built *plan.Plan, past task.Past) (findings []Finding) {
+	log := slog.New(slog.DiscardHandler)
+	guard := hazard.Guard{Jobs: p.Jobs, Plan: built, JobID: t.Job.ID, Intent: hazard.Intent{StartsOver: t.StartsOver}}
+	refusals, _ := guard.Check(ctx, log) // the run asks its guard again
+	for _, d := range append(refusals, task.DryRun(ctx, built, past, log)...) {
+		findings = append(findings, Finding{Message: d.Message, MessageParts: d.MessageParts, Statement: d.Statement, Certain: !d.Warning})
 	}
 	return findings
 }

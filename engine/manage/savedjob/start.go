@@ -239,7 +239,8 @@ func (v *Service) step(ctx context.Context, name string) error {
 	case schedule.Stop:
 		_, err = v.Jobs.SetDesired(ctx, s.JobID, state.WantSavepoint)
 	case schedule.Start, schedule.Resume:
-		err = v.start(ctx, next, action == schedule.Resume, by.Name, followers)
+		how := startRequest{user: by.Name, resumes: action == schedule.Resume, startsOver: s.Request == state.RequestStartOver}
+		err = v.start(ctx, next, how, followers)
 	case schedule.Skip:
 		v.Log.Warn("the start of a scheduled job is skipped because it is still running",
 			"name", name, "planned", next.Done)
@@ -297,9 +298,17 @@ func (v *Service) failLateRun(ctx context.Context, s state.SavedJob) error {
 	return err
 }
 
+// startRequest says how a saved job is started.
+type startRequest struct {
+	user       string
+	resumes    bool
+	startsOver bool // see state.Submit
+}
+
 // start submits the RunVersion of a saved job, or resumes its last run with it, in the write that stores s and
 // followers.
-func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user string, followers []state.SavedJob) error {
+func (v *Service) start(ctx context.Context, s state.SavedJob, how startRequest, followers []state.SavedJob) error {
+	resume := how.resumes
 	run, err := v.runOf(ctx, s, s.RunVersion)
 	if errors.Is(err, state.ErrNotFound) {
 		s.Change.Problem = ""
@@ -310,7 +319,8 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user
 		return err
 	}
 	fillRun(&run, s)
-	run.Owner = user
+	run.Owner = how.user
+	run.StartsOver = how.startsOver
 	run.Group = state.RunGroup{Name: s.Group, Job: s.Name}
 	if err = v.checkStart(ctx, s, run, resume); errors.Is(err, state.ErrConflict) {
 		s.SetProblem(err)

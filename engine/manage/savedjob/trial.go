@@ -115,7 +115,7 @@ func (p Planner) Try(ctx context.Context, t Trial) (Outcome, error) {
 		}
 	}
 	if out.Compared || !past.Resumes { // otherwise, it is unknown which targets are new
-		out.Findings = findingsOf(within, built, past)
+		out.Findings = p.findingsOf(within, t, built, past)
 	}
 	return out, nil
 }

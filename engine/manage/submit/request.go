@@ -16,6 +16,7 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/secret"
+	"seikan/engine/runtime/hazard"
 )
 
 // ErrInvalid marks errors in the job itself.
@@ -40,6 +41,8 @@ type Request struct {
 	Variables map[string]string `json:"-"`
 	// Scheduled indicates that a schedule of local mode starts the job, which may then keep the options that Unsupported finds.
 	Scheduled bool `json:"-"`
+	// Intent is for the guard of a run in local mode.
+	Intent hazard.Intent `json:"-"`
 	// Filled indicates that the client has replaced the variables and decoded the secrets in Text, and checked it: what looks like a
 	// variable is text.
 	Filled bool `json:"filled,omitempty"`

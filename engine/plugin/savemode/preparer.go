@@ -114,6 +114,9 @@ func (p Preparer) applyDataStep(ctx context.Context, step DataStep) error {
 	return nil
 }
 
+// Writes implements plugin.DataWriter.
+func (p Preparer) Writes(ctx context.Context) plugin.Dataset { return p.target.Dataset(ctx) }
+
 // Replaces implements plugin.DataReplacer.
 func (p Preparer) Replaces(ctx context.Context) []plugin.Dataset {
 	if !p.Deletes() {

@@ -10,6 +10,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
@@ -19,6 +20,7 @@ import (
 	"seikan/engine/record"
 	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/fault"
+	"seikan/engine/runtime/hazard"
 	"seikan/engine/runtime/rejected"
 	"seikan/storage"
 )
@@ -135,6 +137,11 @@ func (a *Attempt) Run(ctx context.Context, coordinator Coordinator, counted *acc
 	}
 	if err := eachCompleter(ctx, coordinator, plugin.Completer.Conclude); err != nil {
 		return err
+	}
+	if p := a.cfg.Pipeline; a.cfg.Plan.Has(release.TargetRecords) {
+		if err := hazard.RecordCutover(ctx, a.cfg.Jobs, p, coordinator.Task(p.Sinks[0].Action)); err != nil {
+			return err
+		}
 	}
 	c.Status = state.CutoverDone
 	return a.save(ctx)

@@ -13,6 +13,7 @@ import (
 	"seikan/engine/record"
 	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/cutover"
+	"seikan/engine/runtime/hazard"
 	"seikan/engine/runtime/rpc"
 	"seikan/engine/runtime/task"
 	"seikan/storage"
@@ -35,10 +36,20 @@ type Local struct {
 	Plan func(ctx context.Context) (*plan.Plan, error)
 	// Verify is task.Environment.Verify.
 	Verify cutover.Verifier
+	// Guard is task.Environment.Guard.
+	Guard *hazard.Guard
 }
 
 func (l *Local) environment() task.Environment {
-	return task.Environment{Jobs: l.Jobs, Blobs: l.Blobs, Interval: l.Interval, Timeout: l.Timeout, Retained: l.Retained, Verify: l.Verify}
+	return task.Environment{
+		Jobs:     l.Jobs,
+		Blobs:    l.Blobs,
+		Interval: l.Interval,
+		Timeout:  l.Timeout,
+		Retained: l.Retained,
+		Verify:   l.Verify,
+		Guard:    l.Guard,
+	}
 }
 
 // LocalRun is a job being run.

@@ -17,6 +17,7 @@ import (
 	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/cutover"
 	"seikan/engine/runtime/fault"
+	"seikan/engine/runtime/hazard"
 	"seikan/engine/runtime/revision"
 	"seikan/storage"
 )
@@ -74,6 +75,8 @@ type Environment struct {
 	Retained int               // completed checkpoints kept for each pipeline
 	// Verify compares all rows of a job, for a cutover with state.CutoverOptions.Verify.
 	Verify cutover.Verifier
+	// Guard has reviewed the only job of this environment. If it is nil, SaveModes makes a guard for each run.
+	Guard *hazard.Guard
 	// FollowRequests calls read whenever the job may have a new request, and again if read fails, until ctx ends. If it is nil,
 	// the state store is polled.
 	FollowRequests func(ctx context.Context, read func(context.Context) error)

@@ -54,7 +54,7 @@ func saveModesOf(
 	identity.Notes = jobs.Notes(identity.JobID)
 	identity.Differences = nil // those of dirty.sink are only logged
 	identity.Prepared = preparedBefore(jobs, pipeline, identity)
-	for i, s := range sinksToPrepare(p, pipeline) {
+	for _, s := range sinksToPrepare(p, pipeline) {
 		task := identity
 		task.Parallelism, task.Action = pipeline.Parallelism, s.Action
 		if s != p.Dirty {
@@ -66,7 +66,7 @@ func saveModesOf(
 			err = saveModesOfSink(ctx, jobs, p.Env, pipeline, s, task, allowed, fresh)
 		}
 		if err != nil {
-			return located(inVertex(s.Action, err), p.FirstVertex(pipeline.ID), pipeline, 1+len(pipeline.Transforms)+i)
+			return atPreparedSink(err, p, pipeline, s)
 		}
 	}
 	return nil

@@ -2,15 +2,42 @@ package task
 
 import (
 	"context"
+	"errors"
+	"slices"
 
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/hazard"
 	"seikan/engine/runtime/revision"
 )
 
-// SaveModes is the function SaveModes, after it has prepared the targets that a changed job file gives to the job's tables.
-func (e Environment) SaveModes(ctx context.Context, p *plan.Plan, identity plugin.Task, allowed func() error) error {
+// SaveModes prepares the targets of a run, unless its hazard.Guard refuses the run.
+func (e Environment) SaveModes(ctx context.Context, p *plan.Plan, identity plugin.Task, allowed func() error) (err error) {
+	guard := e.Guard
+	if guard == nil {
+		if guard, err = hazard.OfRun(ctx, e.Jobs, p, identity.JobID); err != nil {
+			return err
+		}
+	}
+	err = guard.Admit(ctx, identity, allowed, func(task plugin.Task) error { return e.prepareTargets(ctx, p, task, allowed) })
+	if failed, ok := errors.AsType[*hazard.SinkError](err); ok {
+		return atPreparedSink(failed.Err, p, failed.Pipeline, failed.Sink)
+	}
+	if refusal, ok := errors.AsType[hazard.Hazard](err); ok {
+		return atPreparedSink(err, p, refusal.Pipeline, refusal.Sink)
+	}
+	return err
+}
+
+// atPreparedSink adds to an error that it comes from one of sinksToPrepare.
+func atPreparedSink(err error, p *plan.Plan, pipeline *plan.Pipeline, s *plan.SinkNode) error {
+	vertex := pipeline.SinkVertex(slices.Index(sinksToPrepare(p, pipeline), s))
+	return located(inVertex(s.Action, err), p.FirstVertex(pipeline.ID), pipeline, vertex)
+}
+
+// prepareTargets is the function SaveModes, after it has prepared the targets that a changed job file gives to the job's tables.
+func (e Environment) prepareTargets(ctx context.Context, p *plan.Plan, identity plugin.Task, allowed func() error) error {
 	if err := e.prepareChangedTargets(ctx, p, identity, allowed); err != nil {
 		return err
 	}
@@ -44,7 +71,7 @@ func (e Environment) prepareChangedTargets(ctx context.Context, p *plan.Plan, id
 				continue
 			}
 			if err := r.PrepareTargets(ctx, i, modes); err != nil {
-				return located(inVertex(s.Action, err), p.FirstVertex(pipeline.ID), pipeline, pipeline.SinkVertex(i))
+				return atPreparedSink(err, p, pipeline, s)
 			}
 		}
 	}

@@ -80,3 +80,9 @@ func CaptureOf(s plugin.Source) Capture {
 	}
 	return nil
 }
+
+// CopiesFirst reports whether a source is a result of NewSource that begins with a snapshot.
+func CopiesFirst(s plugin.Source) bool {
+	captured, ok := s.(*source)
+	return ok && captured.start == nil
+}

@@ -12,7 +12,7 @@ import (
 	"seikan/engine/plugin"
 )
 
-// Writes implements plugin.Dropper.
+// Writes implements plugin.DataWriter.
 func (s *sink) Writes(ctx context.Context) plugin.Dataset {
 	l, ok := s.sys.(Locator)
 	if !ok || strings.Contains(s.dir, "${") {

@@ -14,6 +14,7 @@ var (
 	_ plugin.JoinableSink      = (*Sink)(nil)
 	_ plugin.LimitedSink       = (*Sink)(nil)
 	_ plugin.MergingSink       = (*Sink)(nil)
+	_ plugin.ServerIdentifier  = (*Sink)(nil)
 	_ plugin.KeyedSink         = (*Sink)(nil)
 	_ plugin.Pruner            = (*Sink)(nil)
 	_ plugin.ReadableSink      = (*Sink)(nil)

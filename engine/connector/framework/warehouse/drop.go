@@ -10,9 +10,6 @@ import (
 	"seikan/engine/record"
 )
 
-// Writes implements plugin.Dropper.
-func (s *Sink) Writes(ctx context.Context) plugin.Dataset { return target{s}.Dataset(ctx) }
-
 // FindDrop implements plugin.Dropper.
 func (s *Sink) FindDrop(ctx context.Context, column string) (plugin.Drop, error) {
 	t, err := s.Server.Describe(ctx, s.Path)

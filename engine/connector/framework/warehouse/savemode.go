@@ -149,6 +149,20 @@ func (s *Sink) describe(ctx context.Context) (*Table, error) {
 	return t, err
 }
 
+// Identifier is a Server that can say who it is.
+type Identifier interface {
+	// ServerID is as for plugin.ServerIdentifier.
+	ServerID(ctx context.Context) string
+}
+
+// ServerID implements plugin.ServerIdentifier.
+func (s *Sink) ServerID(ctx context.Context) string {
+	if server, ok := s.Server.(Identifier); ok {
+		return server.ServerID(ctx)
+	}
+	return ""
+}
+
 // Dataset identifies a table, so that a job cannot replace what it reads.
 func Dataset(address string, path record.TablePath) plugin.Dataset {
 	return plugin.Dataset{Name: "table " + path.String(), Within: []string{address + "#" + strings.ToLower(path.String())}} // as in Jdbc

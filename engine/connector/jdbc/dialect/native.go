@@ -78,6 +78,7 @@ type Obstacles struct {
 
 // Server is required of a Native dialect whose database is a server, with users and concurrent sessions.
 type Server interface {
+	Identifier
 	// DescribeAll is Describe for each path. Use the function DescribeAll, which limits their number.
 	DescribeAll(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]*TableInfo, error)
 

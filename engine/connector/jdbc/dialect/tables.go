@@ -17,6 +17,9 @@ const IncompleteList = "seikan_incomplete"
 // CreatedList is the name of the table that lists the objects which copies have created, as long as a later run must know that.
 const CreatedList = "seikan_created"
 
+// TargetList is the name of the table with the facts about target tables that outlast their jobs, such as a cutover.
+const TargetList = "seikan_targets"
+
 // StoredTables returns the names of all tables that are no views.
 func StoredTables(ctx context.Context, conn *sql.Conn, d Dialect) ([]string, error) {
 	return ListedTables(ctx, conn, d, d.Tables())
@@ -45,7 +48,7 @@ func FirstNames(names []string) string {
 
 // OwnTables is a regular expression for the ends of the names of the tables that a sink keeps for itself: the default ledger, its lists and
 // staging tables.
-const OwnTables = OwnTablesInJobs + `|(^|\.)` + CreatedList + `$`
+const OwnTables = OwnTablesInJobs + `|(^|\.)(` + CreatedList + `|` + TargetList + `)$`
 
 // OwnTablesInJobs is the part of OwnTables that generated job files have. It must not change, because a copy is resumed
 // only with the same job file.

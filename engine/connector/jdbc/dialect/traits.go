@@ -19,6 +19,10 @@ type Traits struct {
 	// UpperCase says that field_ide is UPPERCASE by default.
 	UpperCase bool
 
+	// FoldsNames says that a name is stored in lower case unless it is quoted, and that a quoted name finds only its own case.
+	FoldsNames bool
+	// UnicodeTable follows the columns in CREATE TABLE if texts would otherwise get the character set of the database.
+	UnicodeTable string
 	// MaxParameters is the maximum number of arguments of a statement.
 	MaxParameters int
 	// BackslashEscapes says that a backslash escapes the next character of a string literal.

@@ -176,18 +176,12 @@ func (l *Ledger) insert(ctx context.Context, conn *sql.Conn, rows []*ledgerRow) 
 		size = 1
 	}
 	for some := range slices.Chunk(rows, size) {
-		var tuples []string
-		var args []any
+		var values valueList
 		for _, r := range some {
-			var parameters []string
-			for _, v := range slices.Concat(l.sink, []any{r.table, l.replica, l.splitName(r.split), l.attempt}, l.values(r)) {
-				args = append(args, v)
-				parameters = append(parameters, l.d.Parameter(len(args)))
-			}
-			tuples = append(tuples, "("+strings.Join(parameters, ", ")+")")
+			values.add(l.d, slices.Concat(l.sink, []any{r.table, l.replica, l.splitName(r.split), l.attempt}, l.values(r))...)
 		}
 		insert := "INSERT INTO " + l.d.Quote(l.name) + " (run_id, pipeline, sink, table_name, replica, split_id, attempt, position_rows, token, done, written_rows, " + l.sessionColumn() + ") VALUES "
-		if _, err := conn.ExecContext(ctx, insert+strings.Join(tuples, ", "), args...); err != nil {
+		if _, err := conn.ExecContext(ctx, insert+values.String(), values.args...); err != nil {
 			return dialect.Failed(l.d, err, insert+"…")
 		}
 	}

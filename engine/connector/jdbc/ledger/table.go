@@ -128,10 +128,13 @@ func (l *Ledger) Forget(ctx context.Context, conn *sql.Conn, table string) error
 	return err
 }
 
-// Finish deletes the rows of the sink, inside a transaction.
-func (l *Ledger) Finish(ctx context.Context, conn *sql.Conn) error {
+// Finish deletes the rows of the sink and its load rows for some targets, inside a transaction.
+func (l *Ledger) Finish(ctx context.Context, conn *sql.Conn, targets []string) error {
 	exists, err := dialect.Exists(ctx, conn, l.d, l.path())
 	if err != nil || !exists {
+		return err
+	}
+	if err := l.DeleteLoads(ctx, conn, targets); err != nil {
 		return err
 	}
 	table := l.d.Quote(l.name)

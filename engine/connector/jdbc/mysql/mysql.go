@@ -50,6 +50,7 @@ func (d server) Traits() dialect.Traits {
 	t.JoinsSnapshotEarly = true
 	t.System = string(jdbcurl.MySQL) // MariaDB understands the values of MySQL, and the reverse
 	t.Flavor = sqltext.MySQL
+	t.UnicodeTable = " CHARACTER SET utf8mb4"
 	t.DDL = ddlTraits
 	return t
 }

@@ -14,7 +14,7 @@ import (
 // Only an application knows which types it expects in another engine. So between engines, a table that the copy has not created is
 // taken to be the application's: the copy fills it, and does not report how it is defined.
 
-// Filling divides the targets of a copy between engines. Those that an unfinished copy has created are in neither part.
+// Filling divides the targets of a copy. Those that an unfinished copy has created are in neither part.
 type Filling struct {
 	Filled  map[*Table]*dialect.TableInfo // the tables of the application
 	Missing []*Table
@@ -44,19 +44,15 @@ func ReadFilling(ctx context.Context, conn *sql.Conn, tables []*Table) (*Filling
 	return f, nil
 }
 
-// Survey returns all but WithRows. inSource has all tables of the source's database. evolves says that the job adds missing columns.
-func (f *Filling) Survey(ctx context.Context, conn *sql.Conn, inSource []string, evolves bool) (*plugin.Filling, error) {
+// List returns all but WithRows and Inherited. inSource has all tables of the source's database. evolves says that the job adds
+// missing columns.
+func (f *Filling) List(ctx context.Context, conn *sql.Conn, inSource []string, evolves bool) (out plugin.Listing, _ error) {
 	d := f.tables[0].Dialect
 	inventory, err := dialect.ReadInventory(ctx, conn, d, PathsOf(f.tables), true)
 	if err != nil {
-		return nil, err
+		return out, err
 	}
-	out := &plugin.Filling{Unfit: f.unfit(evolves)}
-	keys, err := d.Abilities().Native.ForeignKeys(ctx, conn, PathsOf(f.tables))
-	if err != nil {
-		return nil, err
-	}
-	out.Linked = slices.ContainsFunc(keys, func(k dialect.ForeignKey) bool { return k.From != dialect.Outside && k.To != dialect.Outside })
+	out.Unfit = f.unfit(evolves)
 	for _, s := range f.Missing {
 		out.OnlySource = append(out.OnlySource, s.Input.Table())
 	}
@@ -64,8 +60,13 @@ func (f *Filling) Survey(ctx context.Context, conn *sql.Conn, inSource []string,
 	for _, name := range inSource {
 		known[strings.ToLower(name)] = true
 	}
+	for _, s := range f.Missing { // a table whose name differs in case is another table
+		known[strings.ToLower(s.Path.Table)] = false
+	}
 	for _, s := range f.tables {
-		known[strings.ToLower(s.Path.Table)] = true
+		if !slices.Contains(f.Missing, s) {
+			known[strings.ToLower(s.Path.Table)] = true
+		}
 	}
 	var stored []record.TablePath
 	for _, name := range inventory.Stored {
@@ -79,6 +80,22 @@ func (f *Filling) Survey(ctx context.Context, conn *sql.Conn, inSource []string,
 		}
 	}
 	out.LooseSequences, err = looseSequences(ctx, conn, d, stored, inventory.Types)
+	return out, err
+}
+
+// ListNamesakes is List for a copy that creates all of its tables. It lists only those whose names differ in case from existing ones.
+func (f *Filling) ListNamesakes(ctx context.Context, conn *sql.Conn) (out plugin.Listing, _ error) {
+	stored, err := dialect.StoredTables(ctx, conn, f.tables[0].Dialect)
+	byLowerCase := map[string]string{}
+	for _, name := range stored {
+		byLowerCase[strings.ToLower(name)] = name
+	}
+	for _, s := range f.Missing {
+		if name, found := byLowerCase[strings.ToLower(s.Path.Table)]; found && name != s.Path.Table {
+			out.OnlySource = append(out.OnlySource, s.Input.Table())
+			out.OnlyTarget = append(out.OnlyTarget, name)
+		}
+	}
 	return out, err
 }
 

@@ -24,6 +24,9 @@ type block struct {
 	renames   bool // see RenamesTarget
 	rejects   bool // env.dirty allows rejected rows
 
+	recordsLoads  bool // see recordsLoad
+	emptiesLinked bool // see mayEmptyFirst
+
 	respeller  respeller // the plugin.Job.Source if it is one, or nil
 	startsOver bool      // see dropOutgrown
 	objects    schema.ObjectOptions
@@ -56,7 +59,9 @@ func (s *sink) join(job plugin.Job, migrator schema.Migrator) {
 			renames:   job.Mirror && job.Has(release.MirroredRenames),
 			rejects:   job.AllowsRejected,
 
-			startsOver: startsOver(job),
+			startsOver:    startsOver(job),
+			recordsLoads:  !job.Streaming && job.Has(release.TargetRecords),
+			emptiesLinked: job.Streaming && !job.KeepsTypes && job.Has(release.SurveyedTargets),
 		}
 		s.block.source, _ = job.Source.(*source.Source)
 		s.block.respeller, _ = job.Source.(respeller)

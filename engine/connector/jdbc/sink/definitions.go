@@ -148,11 +148,21 @@ func (s *sink) createIncomplete(ctx context.Context, conn *sql.Conn) error {
 	return s.CreateIncomplete(ctx, conn, migration.Definitions(), s.staging("").Path)
 }
 
-// emptyIfIncomplete deletes the rows of a table that an unfinished job has created, and reports whether it was one.
+// emptyIfIncomplete deletes the rows of a table that an unfinished job has created, and reports whether it was one. It fails if the
+// table may have other rows than those of that job.
 func (s *sink) emptyIfIncomplete(ctx context.Context, conn *sql.Conn) (bool, error) {
 	incomplete, err := s.IsIncomplete(ctx, conn)
 	if err != nil || !incomplete || !s.constraints {
 		return false, err
+	}
+	onlyCopied, err := s.holdsOnlyCopiedRows(ctx, conn)
+	if err != nil {
+		return false, err
+	}
+	if !onlyCopied {
+		return false, retry.Permanent(advice.Errorf("an unfinished copy has created table %s, which has no key, but another program "+
+			"may have written to it since; save the rows that you need and empty the table, or %s",
+			advice.Plain(s.Path), advice.Do(advice.Replace, "set data_save_mode = DROP_DATA")))
 	}
 	if s.Log != nil {
 		s.Log.Warn("an unfinished copy has created this table, which has no key; its rows are deleted and copied again", "table", s.table())

@@ -1,7 +1,8 @@
 // Package sink is the Jdbc sink, which writes tables of SQL databases.
 //
 // Start with sink.go, which turns the options into one sink for each table. The sinks with the same connection are
-// joined (joined.go), prepare their tables (prepare.go, savemode.go), and share a writer for each subtask.
+// joined (joined.go), prepare their tables (prepare.go, savemode.go), and share a writer for each subtask. Before that,
+// survey.go tells the engine what the run would meet in the target.
 //
 // # The way of a batch
 //

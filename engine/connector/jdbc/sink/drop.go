@@ -13,7 +13,7 @@ import (
 	"seikan/engine/record"
 )
 
-// Writes implements plugin.Dropper.
+// Writes implements plugin.DataWriter.
 func (s *sink) Writes(context.Context) plugin.Dataset {
 	if s.own != nil {
 		return plugin.Dataset{}
@@ -23,7 +23,7 @@ func (s *sink) Writes(context.Context) plugin.Dataset {
 
 // FindDrop implements plugin.Dropper.
 func (s *sink) FindDrop(ctx context.Context, column string) (plugin.Drop, error) {
-	if s.c.FileIsMissing(s.Dialect) {
+	if neverWritten := s.newMatch != nil; neverWritten || s.c.FileIsMissing(s.Dialect) {
 		return plugin.Drop{}, nil
 	}
 	var info *dialect.TableInfo

@@ -157,16 +157,24 @@ func (s *sink) LedgerDDL() string {
 // other programs, it also removes the empty ledger. With is_exactly_once = true, the rows stay, because people read them.
 func (j *joined) Finished(ctx context.Context, task plugin.Task) error {
 	s := j.first
-	if s.ledger == "" || s.required {
+	targets := j.loadTargets()
+	if s.ledger == "" || (s.required && targets == nil) {
 		return nil
 	}
+	l := s.newLedger(task)
 	db, conn, err := connection.Open(ctx, s.Dialect, s.c)
 	if err != nil {
 		return err
 	}
 	err = dialect.InShortTransaction(ctx, context.WithoutCancel(ctx), conn, s.Dialect, func(ctx context.Context) error {
-		return s.newLedger(task).Finish(ctx, conn)
+		if s.required {
+			return l.DeleteLoads(ctx, conn, targets)
+		}
+		return l.Finish(ctx, conn, targets)
 	})
+	if retry.IsPermanent(err) && targets != nil {
+		err = l.NoteLoads(ctx, conn, targets, task.RunID, nil)
+	}
 	if err != nil && s.Dialect.Classify(err) == dialect.Permanent {
 		err = nil // the manual names no DELETE privilege
 	}

@@ -41,6 +41,15 @@ func (p *preparation) dropOutgrown(ctx context.Context, sinks []*sink, infos []*
 		if resumed, err := p.hasPrepared(ctx, sinks); resumed || err != nil {
 			return err
 		}
+		mayDelete := s.modes.Deletes() || (s.block.mirror && s.block.captured)
+		if !mayDelete {
+			if mayDelete, err = s.holdsOnlyCopiedRows(ctx, p.conn); err != nil {
+				return err
+			}
+		}
+		if !mayDelete {
+			continue
+		}
 		if err := p.allowed(); err != nil {
 			return err
 		}

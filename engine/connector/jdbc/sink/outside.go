@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"slices"
-	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
@@ -21,7 +20,6 @@ type reach struct {
 	*dialect.Reach
 	index  map[string]int // by sink.key
 	chains map[string][]dialect.Chain
-	read   time.Time
 }
 
 func readReach(ctx context.Context, conn *sql.Conn, sinks []*sink) (*reach, error) {
@@ -29,7 +27,7 @@ func readReach(ctx context.Context, conn *sql.Conn, sinks []*sink) (*reach, erro
 	if err != nil {
 		return nil, err
 	}
-	r := &reach{Reach: found, index: map[string]int{}, chains: map[string][]dialect.Chain{}, read: time.Now()}
+	r := &reach{Reach: found, index: map[string]int{}, chains: map[string][]dialect.Chain{}}
 	for i, s := range slices.Backward(sinks) {
 		r.index[s.key()] = i
 	}
@@ -113,8 +111,7 @@ func (w *writer) guardDeletes(ctx context.Context) (err error) {
 	if w.first.repairs {
 		return w.checkRepair(ctx)
 	}
-	isKnown := w.outside != nil && time.Since(w.outside.read) < catalogKnownFor
-	if isKnown || w.first.own != nil || !slices.ContainsFunc(w.arrivals, bufferedBatch.hasMovedKeys) {
+	if w.first.own != nil || !slices.ContainsFunc(w.arrivals, bufferedBatch.hasMovedKeys) {
 		return nil
 	}
 	w.outside, err = readReach(ctx, w.conn, w.first.siblings())

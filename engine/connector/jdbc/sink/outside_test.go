@@ -101,7 +101,7 @@ func TestOwnDeletionsSpareOutsideTables(t *testing.T) {
 		m.act(record.Clear, 0, 1)
 		m.marked("notes")
 		m.has("orders", "10|1|a")
-		jdbctest.WantError(t, m.writer.first.EmptyTargets(t.Context(), slog.New(slog.DiscardHandler)), "foreign key")
+		jdbctest.WantError(t, emptyTogether(t.Context(), m.writer.first.siblings(), slog.New(slog.DiscardHandler)), "foreign key")
 		m.has("notes", "8|2|y")
 
 		jdbctest.Exec(t, db, "DELETE FROM notes")

@@ -68,6 +68,9 @@ func (p *preparation) run(ctx context.Context, j *joined, sinks []*sink, warnsOf
 	if first.ledgerDenied != nil && warnsOfLedger {
 		p.task.Log.Warn(repeatsWithoutLedger, "ledger", first.ledgerOption, "reason", first.ledgerDenied)
 	}
+	if err := p.recordMatches(ctx, sinks); err != nil {
+		return err
+	}
 	if first.constraints {
 		if err := j.prepareDefinitions(ctx, p.conn, p.task); err != nil {
 			return err
@@ -86,6 +89,9 @@ func (p *preparation) run(ctx context.Context, j *joined, sinks []*sink, warnsOf
 		}
 		p.ledger = kept
 		if err := p.prepareAll(ctx, sinks); err != nil {
+			return err
+		}
+		if err := p.beginLoads(ctx, sinks); err != nil {
 			return err
 		}
 		if p.usedLedger {

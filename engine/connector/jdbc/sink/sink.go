@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/ledger"
 	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/release"
@@ -92,6 +93,11 @@ type sink struct {
 	plainTables bool // the job file turns create_constraints off
 	block       *block
 
+	// See match.go. Each may be nil.
+	matcher  *nameMatcher
+	newMatch *ledger.Mark // the table has the folded name, and no job has filled it yet
+	clash    *plugin.NameClash
+
 	triggers string // see triggers.go
 	repairs  bool   // its deletes are those of a comparison, see outside.go
 
@@ -116,7 +122,7 @@ type Factory struct {
 }
 
 // New implements plugin.SinkFactory.New. It validates the options for one input table, and connects only if keys.Choose
-// has to examine the target.
+// or matchName has to examine the target.
 func (f Factory) New(ctx context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Sink, error) {
 	c, d, err := connection.Parse(job, opts, true)
 	if err != nil {
@@ -210,11 +216,14 @@ func (s *sink) choose(ctx context.Context, job plugin.Job, opts *option.Values) 
 	if s.Dialect.Traits().UpperCase && !opts.Given("field_ide") {
 		s.NameCase = "UPPERCASE"
 	}
-	for _, name := range s.Input.Names() {
-		s.Columns = append(s.Columns, s.ColumnName(name))
-	}
 	if err := s.path(opts); err != nil {
 		return err
+	}
+	if err := s.matchName(ctx, job, opts); err != nil {
+		return err
+	}
+	for _, name := range s.Input.Names() {
+		s.Columns = append(s.Columns, s.ColumnName(name))
 	}
 	query := ownQuery(opts)
 	switch {

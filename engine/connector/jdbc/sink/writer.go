@@ -88,10 +88,17 @@ func (j *joined) newWriter(ctx context.Context, task plugin.Task, states [][]plu
 }
 
 func (w *writer) setUp(ctx context.Context, tables []*sink, states [][]plugin.State) error {
+	unstaged, err := w.first.readUnstaged(ctx, w.task)
+	if err != nil {
+		return err
+	}
 	for i, s := range tables {
 		stager, err := s.newStager(w.task, states[i])
 		if err != nil {
 			return err
+		}
+		if _, isLinked := unstaged[s.key()]; isLinked {
+			stager = nil
 		}
 		w.tables = append(w.tables, &tableWriter{session: w.session, s: s, stager: stager})
 	}

@@ -1,0 +1,22 @@
+package dialect
+
+import (
+	"context"
+	"database/sql"
+
+	"seikan/engine/record"
+)
+
+// Identifier is the part of a Server that tells which data a connection reaches, whatever its address is.
+type Identifier interface {
+	// TableIDs returns for each table a text that is the same for all of its names, also on a replica. The text may be empty for a
+	// table that does not exist. Tables of unrelated servers may have the same text.
+	TableIDs(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]string, error)
+	// SameServer reports whether two connections reach one server, or a primary and its replica. A clone is another server.
+	// The error is permanent if a server cannot answer.
+	SameServer(ctx context.Context, source, target *sql.Conn) (bool, error)
+	// DatabaseIDs names the database of a connection in ways that outlast restarts and failovers. Targets store the names.
+	DatabaseIDs(ctx context.Context, conn *sql.Conn) ([]string, error)
+	// FindTable returns the existing tables with a name in other schemas too, at least in those of near.
+	FindTable(ctx context.Context, conn *sql.Conn, name string, near []record.TablePath) ([]record.TablePath, error)
+}

@@ -1,0 +1,134 @@
+package source
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/record"
+)
+
+// Destination is an open database of a sink, with some of its tables.
+type Destination struct {
+	Dialect dialect.Dialect
+	Config  connection.Config
+	Conn    *sql.Conn
+	Tables  []record.TablePath
+	// KeepsRows indicates that the sink deletes no old rows. Then a table does not count if a query consults it only in its WHERE clause,
+	// as to find the rows that are new.
+	KeepsRows bool
+}
+
+// ReadsOf returns the indexes of the tables of a destination that the source reads, whatever the addresses of the two are. Both
+// dialects must be Native. The error is permanent if a server cannot answer.
+func (s *Source) ReadsOf(ctx context.Context, to Destination) (read []int, _ error) {
+	if s.dialect.Traits().Flavor != to.Dialect.Traits().Flavor {
+		return nil, nil
+	}
+	server := to.Dialect.Abilities().Server
+	if server == nil && !sameFile(s.dialect.File(s.config.Endpoint), to.Dialect.File(to.Config.Endpoint)) {
+		return nil, nil
+	}
+	written, err := tableIDs(ctx, to.Conn, to.Dialect, to.Tables)
+	if err != nil || !slices.ContainsFunc(written, func(id string) bool { return id != "" }) {
+		return nil, err
+	}
+	err = s.WithConnection(ctx, func(conn *sql.Conn) error {
+		if server != nil {
+			if same, err := server.SameServer(ctx, conn, to.Conn); err != nil || !same {
+				return err
+			}
+		}
+		ids, err := tableIDs(ctx, conn, s.dialect, s.readTables(ctx, conn, to.KeepsRows))
+		isRead := map[string]bool{}
+		for _, id := range ids {
+			isRead[id] = id != ""
+		}
+		for i, id := range written {
+			if isRead[id] {
+				read = append(read, i)
+			}
+		}
+		return err
+	})
+	return read, err
+}
+
+// readTables returns the tables that the source names, and the stored tables behind its views and queries.
+func (s *Source) readTables(ctx context.Context, conn *sql.Conn, withoutFilters bool) (paths []record.TablePath) {
+	for _, t := range s.tables {
+		if t.info != nil {
+			paths = append(paths, t.path)
+		}
+		if isStored := t.matched || s.begin != nil; !isStored {
+			paths = append(paths, s.tablesBehind(ctx, conn, t, withoutFilters)...)
+		}
+	}
+	return paths
+}
+
+func (s *Source) tablesBehind(ctx context.Context, conn *sql.Conn, t *table, withoutFilter bool) []record.TablePath {
+	query, _ := sqltext.Scan(t.from, s.dialect.Traits().Flavor).Group()
+	if unfiltered, ok := sqltext.WithoutFilter(query); ok && withoutFilter {
+		if used, err := s.dialect.Used(ctx, conn, unfiltered.In(t.from), false); err == nil { // it may need its GROUP BY
+			return used
+		}
+	}
+	used, _ := s.dialect.Used(ctx, conn, "SELECT * FROM "+t.from, false) // the reader reports a wrong query
+	return used
+}
+
+func tableIDs(ctx context.Context, conn *sql.Conn, d dialect.Dialect, paths []record.TablePath) ([]string, error) {
+	if server := d.Abilities().Server; server != nil && len(paths) > 0 {
+		return server.TableIDs(ctx, conn, paths)
+	}
+	ids := make([]string, len(paths))
+	for i, path := range paths {
+		ids[i] = strings.ToLower(path.Table)
+	}
+	return ids, nil
+}
+
+func sameFile(a, b string) bool {
+	first, _ := os.Stat(a) // a missing file is the same as no other
+	second, _ := os.Stat(b)
+	return os.SameFile(first, second)
+}
+
+// DatabaseIDs returns dialect.Identifier.DatabaseIDs, or nil if the database is not such a server.
+func (s *Source) DatabaseIDs(ctx context.Context) (ids []string, err error) {
+	server := s.dialect.Abilities().Server
+	if server == nil {
+		return nil, nil
+	}
+	err = s.WithConnection(ctx, func(conn *sql.Conn) (err error) {
+		ids, err = server.DatabaseIDs(ctx, conn)
+		return err
+	})
+	return ids, err
+}
+
+// CountKeys returns how many of some distinct integers a column of a table has. keys must not be empty.
+func (s *Source) CountKeys(ctx context.Context, table, column string, keys []int64) (found int, _ error) {
+	t, err := s.find(table)
+	if err != nil {
+		return 0, err
+	}
+	literals := make([]string, len(keys))
+	for i, key := range keys {
+		literals[i] = strconv.FormatInt(key, 10)
+	}
+	query := fmt.Sprintf("SELECT COUNT(DISTINCT %[1]s) FROM %[2]s WHERE %[1]s IN (%[3]s)",
+		s.dialect.Quote(column), t.from, strings.Join(literals, ", "))
+	err = s.WithConnection(ctx, func(conn *sql.Conn) error {
+		return dialect.Failed(s.dialect, conn.QueryRowContext(ctx, query).Scan(&found), "SELECT COUNT") // the keys are row data
+	})
+	return found, err
+}

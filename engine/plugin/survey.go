@@ -1,0 +1,115 @@
+package plugin
+
+import (
+	"context"
+	"time"
+)
+
+// DataWriter is a Sink that knows what it writes.
+type DataWriter interface {
+	// Writes identifies the target by its address. It returns the zero Dataset if the options do not name one.
+	Writes(ctx context.Context) Dataset
+}
+
+// ServerIdentifier is a DataReader or a DataWriter whose server can say who it is. On one server, Dataset.Name identifies a table.
+type ServerIdentifier interface {
+	// ServerID returns a text that is the same at all addresses of the server, or "" if the server does not tell.
+	ServerID(ctx context.Context) string
+}
+
+// Surveyor is a JoinedSink that tells what a run would meet in its target, and keeps a record there of cutovers and loads. It
+// reports facts; the engine decides whether the run may start.
+type Surveyor interface {
+	// Survey changes nothing. It leaves out what the user may not read, and fails if a server does not answer.
+	Survey(ctx context.Context, request SurveyRequest) (Survey, error)
+	// BeforeSaveModes is called if the run may start. It notes the Linked tables for AfterSaveModes, which may be in a later attempt.
+	BeforeSaveModes(ctx context.Context, task Task, survey Survey) error
+	// AfterSaveModes precedes all rows. It empties the Linked tables once, and removes the records of the cutovers in the survey.
+	AfterSaveModes(ctx context.Context, task Task, source Source, survey Survey) error
+	// RecordCutover records that the tables were cut over from a source, and reports whether it could. It is idempotent.
+	RecordCutover(ctx context.Context, task Task, source Source) (bool, error)
+	// CommittedRows returns UnfinishedLoad.Rows once the transaction that the load may still have open has ended.
+	CommittedRows(ctx context.Context, load UnfinishedLoad) (int64, error)
+	// UpdateLoad stores the Note of a load. Without a Note, later surveys leave the load out.
+	UpdateLoad(ctx context.Context, load UnfinishedLoad) error
+}
+
+// SurveyRequest says which facts a Survey needs.
+type SurveyRequest struct {
+	JobID   string   // a cutover by this job does not count
+	Source  Source   // of the pipeline
+	Readers []Source // those for SurveyedTable.IsRead
+	New     bool     // the run has prepared no table yet
+	Lists   bool     // fill in the Listing
+	Loads   bool     // look for unfinished loads
+	Waits   bool     // wait for a server that is restarting
+}
+
+// Survey is what the existing tables of a target mean for a run.
+type Survey struct {
+	Tables []SurveyedTable // one for each table of the sink
+	// ComparedServers indicates that the servers have answered for SurveyedTable.IsRead.
+	ComparedServers bool
+	// ReadCutovers indicates that the user may read the record of cutovers, or that the target has none.
+	ReadCutovers bool
+	// RecordsLoads indicates that the save modes will record Task.LoadNote.
+	RecordsLoads bool
+	// Fills indicates that the job fills tables which an application has created in another engine.
+	Fills      bool
+	References []OutsideReference
+	Loads      []UnfinishedLoad
+	Listing
+}
+
+// SurveyedTable is the target of one table.
+type SurveyedTable struct {
+	Name    string
+	IsRead  bool      // one of the readers reads this very table
+	CutOver time.Time // when the table was cut over from the same source; zero if it was not
+	// HasRows is set only for a table that was cut over or is listed, and for the tables of a new mirror.
+	HasRows bool
+	// Linked indicates that foreign keys keep the table from being replaced at a checkpoint.
+	Linked bool
+	// Clash is nil unless the table is missing, and the job cannot use the table that has its folded name.
+	Clash *NameClash
+}
+
+// NameClash is an existing table whose name is that of a missing target, as the database folds names.
+type NameClash struct {
+	Folded  string
+	Rival   string // another table of the job with the same folded name, or ""
+	HasRows bool   // without rows and a Rival, the user may not record the match
+}
+
+// OutsideReference says that rows of a table outside the job refer to a table from which the job deletes rows.
+type OutsideReference struct {
+	Child, Parent string
+	Dangles       bool // the source is known to lack a row that is referred to
+}
+
+// UnfinishedLoad is the record of a run that has begun to append rows and has not finished.
+type UnfinishedLoad struct {
+	RunID string
+	Began time.Time
+	Note  []byte // see Task.LoadNote
+	Rows  int64  // that it has committed
+}
+
+// Listing says how the tables of a database meet those that an application has created in the target. It is empty if the job
+// writes none of the latter. Tables of the source have the names that they have in the job's rows.
+type Listing struct {
+	WithRows   []string // tables of the target that have rows, such as those of an installer
+	OnlySource []string // tables that the job would create
+	OnlyTarget []string // tables that the source's database lacks
+	Inherited  []string // tables of the target from which others inherit, unlike in the source
+	Unfit      []UnfitTable
+	// LooseSequences are those of the target that belong to no column, so that the job cannot advance them.
+	LooseSequences []string
+}
+
+// UnfitTable is a table of the source whose rows its target cannot take.
+type UnfitTable struct {
+	Table   string
+	Columns []string // that the target lacks
+	Key     []string // by which rows are written, if the target has no such key
+}

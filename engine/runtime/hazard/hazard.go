@@ -1,0 +1,101 @@
+// Package hazard decides whether a run may write to its targets (P15). Every run passes its [Guard] before the save modes, whichever
+// front end has started the run, and a check asks the same guard.
+//
+// Start reading at decide.go, a pure function from facts to hazards. facts.go asks the sinks for these facts, history.go asks the
+// state, and load.go finds the rows that an unfinished load has left.
+//
+// A front end may show hazards and ask for consent. It must never decide whether something is a hazard.
+package hazard
+
+import (
+	"errors"
+
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plan"
+)
+
+// Kind says what is at stake.
+type Kind string
+
+// The kinds of hazards.
+const (
+	SameTable     Kind = "same table"     // the job would overwrite what it reads
+	CutOver       Kind = "cut over"       // the target belongs to an application
+	NameClash     Kind = "name clash"     // see plugin.NameClash
+	OutsideRows   Kind = "outside rows"   // see plugin.OutsideReference
+	ExistingRows  Kind = "existing rows"  // a new mirror deletes the rows that its source lacks
+	LinkedTables  Kind = "linked tables"  // the old rows are deleted before the new ones are read
+	UnfitTables   Kind = "unfit tables"   // see plugin.UnfitTable
+	OtherTables   Kind = "other tables"   // the rest of a plugin.Listing
+	LeftRows      Kind = "left rows"      // the run would add the rows of an unfinished one again
+	OtherFiles    Kind = "other files"    // a folder has files that the user may agree to delete
+	ProtectedData Kind = "protected data" // any other plugin.RefusedDeletion
+)
+
+// Level says what follows from a hazard.
+type Level uint8
+
+// The levels.
+const (
+	Note     Level = iota
+	Warning        // the run starts
+	Question       // a Warning, after which a front end with a user asks whether to continue
+	Refusal        // the run does not start
+)
+
+// Hazard is something that a run would do to data, and that its user may not expect.
+type Hazard struct {
+	Kind    Kind
+	Level   Level
+	Message *advice.Message // with the remedy
+
+	// Pipeline and Sink say where the hazard is. They are nil if it concerns the whole job.
+	Pipeline *plan.Pipeline
+	Sink     *plan.SinkNode
+}
+
+// Error returns the message.
+func (h Hazard) Error() string { return h.Message.Error() }
+
+// Parts implements advice.Structured.
+func (h Hazard) Parts() *advice.Message { return h.Message }
+
+// Intent is what the user has said about a run, apart from its job file.
+type Intent struct {
+	// Copy indicates that the job is meant to copy data from one place to another. A job file may mean to update its source.
+	Copy bool
+	// StartsOver is the consent to overwrite tables that were cut over.
+	StartsOver bool
+	// Follower is the name that a batch copy would have if it followed changes, or "". A cutover of that job counts too.
+	Follower string
+	// Confirmed answers every Question, and lets a Load add rows again.
+	Confirmed bool
+	// Load is nil unless the job is a copy that appends files to a table.
+	Load *Load
+}
+
+// Review is what a Guard has found.
+type Review struct {
+	Hazards []Hazard
+	// Fills indicates that the job fills tables which an application has created in another engine.
+	Fills bool
+	// WhollyCutOver indicates that the targets have a record of a cutover for each table of the job.
+	WhollyCutOver bool
+}
+
+// Refusal returns the first Hazard that stops the run as a permanent error, or nil.
+func (r Review) Refusal() error {
+	for _, h := range r.Hazards {
+		if h.Level == Refusal {
+			return retry.Permanent(h)
+		}
+	}
+	return nil
+}
+
+// KindOf returns the kind of the Hazard in an error, or "".
+func KindOf(err error) Kind {
+	h, _ := errors.AsType[Hazard](err)
+	return h.Kind
+}
