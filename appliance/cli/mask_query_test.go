@@ -48,3 +48,13 @@ func TestAQueryOnFilesFiltersBeforeTheMasks(t *testing.T) {
 	h.output(0, "copy", "events.jsonl", "out.jsonl", "--mask", "user.email", "--query", "select id, user.email, user.name from events")
 	h.searchFiles("local", "out.jsonl")
 }
+
+func TestP15AMaskedCopyNeverReplacesItsSourceFile(t *testing.T) {
+	t.Parallel()
+	h := newHunt(t)
+	h.file("users.csv", "id,email\n1,ann@shop\n")
+	h.says(2, "is a source of this copy", "copy", "users.csv", "users.csv", "--replace", "--mask", "email")
+	h.says(2, "is a source of this copy", "copy", "*.csv", "users.csv", "--replace", "--query", "select id from users")
+	h.output(0, "copy", "users.csv", "users.csv", "--replace")
+	h.says(0, "ann@shop", "copy", "users.csv", "-")
+}

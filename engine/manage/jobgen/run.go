@@ -190,6 +190,9 @@ func (c Copy) toFile(ctx context.Context, r Runner) error {
 	if !c.Replace {
 		return usage("%s exists; add --replace to replace it", target)
 	}
+	if c.dropsData() && c.readsTarget() {
+		return usage("%s is a source of this copy, and would lose what the copy masks or leaves out; write to another file", target)
+	}
 	dir := path.Join(path.Dir(target), file.ReplacementPrefix+rand.Text())
 	defer func() { _ = system.RemoveAll(context.WithoutCancel(ctx), dir) }() // readers ignore the directory
 	c.To.Path = path.Join(dir, path.Base(target))
