@@ -18,7 +18,7 @@ func restrainingFlag(letters string) string {
 	switch {
 	case letters == "check":
 		return "--check"
-	case strings.HasPrefix(letters, "dry"):
+	case strings.HasPrefix(letters, "dry"), strings.HasPrefix(letters, "sample"):
 		return "--dry-run"
 	case strings.HasPrefix(letters, "restor"):
 		return "--restore"
