@@ -34,7 +34,7 @@ func (j *Jobs) TableNamesChanged(ctx context.Context) (time.Time, error) {
 }
 
 // RanWithOldTableNames reports whether the store has a run of a job that lacked release.QueryTableNames. changed is the result of
-// TableNamesChanged, and decides for the runs that have not recorded their release.
+// TableNamesChanged, and decides for the runs that have no plan.
 func (j *Jobs) RanWithOldTableNames(ctx context.Context, jobID, name, file string, changed time.Time) (bool, error) {
 	lackedFeature := func(r *row) bool {
 		oldest, submitted := r.text(), r.time()
@@ -44,7 +44,8 @@ func (j *Jobs) RanWithOldTableNames(ctx context.Context, jobID, name, file strin
 		return !release.QueryTableNames.In(oldest)
 	}
 	same, arg := sameJobCondition(name, file)
-	lacked, err := list(ctx, j, lackedFeature, `SELECT COALESCE(iif(json_valid(shape), json_extract(shape, '$.oldest_release'), ''), ''),
+	lacked, err := list(ctx, j, lackedFeature, `SELECT iif(json_valid(shape),
+		COALESCE(json_extract(shape, '$.oldest_release'), json_extract(shape, '$.local_release'), '0'), ''),
 		min(submit_ms) FROM job WHERE (start_ms IS NOT NULL OR run_no > 1) AND (id = ? OR `+same+") GROUP BY 1", jobID, arg)
 	return slices.Contains(lacked, true), err
 }

@@ -20,6 +20,8 @@ func TestTheReleaseOfARunDecidesItsTableNames(t *testing.T) {
 		{"", later, true},
 		{"", time.Time{}, false},
 		{`{"oldest_release":"0.4.0"}`, time.Time{}, true}, // during a rolling upgrade
+		{`{}`, time.Time{}, true},                         // in local mode after a rollback
+		{`{"local_release":"0.5.0"}`, later, false},
 		{`{"oldest_release":"0.5.0"}`, later, false},
 	} {
 		_, err := j.store.Write(ctx, db.S("UPDATE job SET shape = ?", c.shape))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/release"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -85,6 +86,7 @@ type Outcome struct {
 // checkpoints. job is the row as submitted or restarted.
 func (l *Local) Start(ctx context.Context, p *plan.Plan, job state.Job, restore bool) (*LocalRun, error) {
 	summary := Summarize(p)
+	summary.LocalRelease = release.Current
 	summary.Baseline = baselineFromManifests(ctx, l.Jobs, l.Blobs, job, p, l.Log)
 	shape := summary.encode()
 	for _, s := range []state.Status{state.Created, state.Pending, state.Running} {

@@ -157,6 +157,8 @@ type PlanSummary struct {
 	Ledgers []string `json:"ledgers,omitempty"`
 	// OldestRelease is plugin.Job.OldestRelease for all tasks of the run. Masters up to 0.2.0 record none.
 	OldestRelease string `json:"oldest_release,omitempty"`
+	// LocalRelease is the release that has started a run of local mode. Releases before 0.5.0 leave it empty.
+	LocalRelease string `json:"local_release,omitempty"`
 	// Binding is the node that has planned the job, and runs all of it. It is nil unless the job has local data that the nodes do not share.
 	Binding *Binding `json:"binding,omitempty"`
 }
