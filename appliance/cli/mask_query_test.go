@@ -50,7 +50,6 @@ func TestAQueryOnFilesFiltersBeforeTheMasks(t *testing.T) {
 }
 
 func TestP15AMaskedCopyNeverReplacesItsSourceFile(t *testing.T) {
-	t.Parallel()
 	h := newHunt(t)
 	h.file("users.csv", "id,email\n1,ann@shop\n")
 	h.says(2, "is a source of this copy", "copy", "users.csv", "users.csv", "--replace", "--mask", "email")

@@ -176,8 +176,10 @@ func TestATruncateDoesNotCascadeInTheTarget(t *testing.T) {
 
 func TestAMirrorKeepsTheRowsThatAnOutsideTableRefersTo(t *testing.T) {
 	eachWay(t, "mysql", func(j *job) {
+		// With a key of integers, the job would know of the reference before it starts.
+		const users = "CREATE TABLE users (id varchar(9) PRIMARY KEY, name varchar(9));"
 		j.source.run(users + "INSERT INTO users VALUES (1, 'a')")
-		j.target.run(users + `CREATE TABLE notes (id int, FOREIGN KEY (id) REFERENCES users (id) ON DELETE CASCADE);
+		j.target.run(users + `CREATE TABLE notes (id varchar(9), FOREIGN KEY (id) REFERENCES users (id) ON DELETE CASCADE);
 INSERT INTO users VALUES (2, 'b'), (3, 'c'); INSERT INTO notes VALUES (2)`)
 		j.tables, j.env = "users", "mirror = true"
 		j.start()
