@@ -38,7 +38,7 @@ type Surveyor interface {
 type SurveyRequest struct {
 	JobID   string   // a cutover by this job does not count
 	Source  Source   // of the pipeline
-	Readers []Source // those for SurveyedTable.IsRead
+	Readers []Source // those for Survey.Read
 	New     bool     // the run has prepared no table yet
 	Lists   bool     // fill in the Listing
 	Loads   bool     // look for unfinished loads
@@ -48,7 +48,9 @@ type SurveyRequest struct {
 // Survey is what the existing tables of a target mean for a run.
 type Survey struct {
 	Tables []SurveyedTable // one for each table of the sink
-	// ComparedServers indicates that the servers have answered for SurveyedTable.IsRead.
+	// Read names the targets that a reader reads, and the tables of the source that the sink's own SQL would empty.
+	Read []string
+	// ComparedServers indicates that the servers have answered for Read.
 	ComparedServers bool
 	// ReadCutovers indicates that the user may read the record of cutovers, or that the target has none.
 	ReadCutovers bool
@@ -64,7 +66,6 @@ type Survey struct {
 // SurveyedTable is the target of one table.
 type SurveyedTable struct {
 	Name    string
-	IsRead  bool      // one of the readers reads this very table
 	CutOver time.Time // when the table was cut over from the same source; zero if it was not
 	// HasRows is set only for a table that was cut over or is listed, and for the tables of a new mirror.
 	HasRows bool

@@ -64,7 +64,7 @@ func TestP15ACutoverHoldsHoweverTheCopyIsSpelled(t *testing.T) {
 		contains(t, seikan(t, t.TempDir(), 1, "copy", source.url+"/s.t", to), "was cut over")
 	}
 	withQueries := jobFile(t, fmt.Sprintf(`source { Jdbc { url = "jdbc:%s", query = "SELECT * FROM s.t" } }
-sink { Jdbc { url = "jdbc:%s", query = "INSERT INTO s.t (id, n) VALUES (?, ?) ON CONFLICT (id) DO UPDATE SET n = 1" } }`, source.url, target.url))
+sink { Jdbc { url = "jdbc:%s", query = "UPDATE s.t SET n = :n WHERE id = :id" } }`, source.url, target.url))
 	contains(t, seikan(t, t.TempDir(), 1, "run", withQueries), "was cut over")
 	name := filepath.Base(source.url)
 	server.run(fmt.Sprintf("ALTER DATABASE %s RENAME TO %[1]s_old", name))

@@ -73,7 +73,10 @@ func TestP15ATableIsRecognizedAtAnotherAddress(t *testing.T) {
 			seikan(t, t.TempDir(), 0, "copy", direct+"/people", other+"/second")
 			const onlyNew = "SELECT * FROM people WHERE id > (SELECT max(id) FROM second)"
 			seikan(t, t.TempDir(), 0, "copy", direct, other+"/second", "--query", onlyNew)
-			emptying := append(onItself, "--set", "data_save_mode=CUSTOM_PROCESSING", "--set", "custom_sql=DELETE FROM people")
+			const missing = "SELECT p.* FROM people p LEFT JOIN second s ON s.id = p.id WHERE s.id IS NULL"
+			seikan(t, t.TempDir(), 0, "copy", direct, other+"/second", "--query", missing)
+			emptying := []string{direct + "/people", other + "/second",
+				"--set", "data_save_mode=CUSTOM_PROCESSING", "--set", "custom_sql=DELETE FROM people"}
 			contains(t, seikan(t, t.TempDir(), 3, "run", printedJob(t, "", emptying...)), readsItself)
 			d.expect("SELECT mail FROM people; SELECT mail FROM second", "a@example.com, a@example.com")
 

@@ -147,11 +147,7 @@ func (g *Guard) readers(t *target) (sources []plugin.Source) {
 
 // readTables returns target.read. Where the servers cannot answer, it compares addresses, as the plan has done for a replacement.
 func (g *Guard) readTables(ctx context.Context, t *target) (names []string) {
-	for _, table := range t.Tables {
-		if table.IsRead {
-			names = append(names, table.Name)
-		}
-	}
+	names = t.Read
 	source, first := t.pipeline.Source, t.table(0)
 	overwrites := first.KeyedSink != nil && first.DataWriter != nil // a folder only gets more files
 	isSameSystem := strings.HasPrefix(source.Factory.Spec.Name, t.sink.Factory.Spec.Name)

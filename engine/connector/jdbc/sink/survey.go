@@ -1,11 +1,11 @@
 package sink
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"errors"
 	"slices"
+	"strings"
 
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/jdbc/connection"
@@ -21,23 +21,18 @@ import (
 // survey finds what a run would meet in one database.
 type survey struct {
 	plugin.Survey
-	request  plugin.SurveyRequest
-	sinks    []*sink
-	first    *sink
-	conn     *sql.Conn
-	probed   map[int]bool // the tables whose HasRows is known
-	replaces bool
+	request plugin.SurveyRequest
+	sinks   []*sink
+	first   *sink
+	conn    *sql.Conn
+	probed  map[int]bool // the tables whose HasRows is known
 }
 
 // Survey implements plugin.Surveyor.
 func (j *joined) Survey(ctx context.Context, request plugin.SurveyRequest) (_ plugin.Survey, err error) {
-	v := &survey{request: request, sinks: j.surveyable(), first: j.first, probed: map[int]bool{}, replaces: j.first.modes.Deletes()}
+	v := &survey{request: request, sinks: j.surveyable(), first: j.first, probed: map[int]bool{}}
 	for _, s := range j.tables {
 		v.Tables = append(v.Tables, plugin.SurveyedTable{Name: s.table(), Clash: s.clash})
-	}
-	if slices.ContainsFunc(v.sinks, (*sink).isEmptiedByCustomSQL) {
-		v.replaces = true
-		v.request.Readers = append(slices.Clip(request.Readers), request.Source)
 	}
 	v.RecordsLoads = j.loadTargets() != nil
 	v.ComparedServers = j.first.c.FileIsMissing(j.first.Dialect) // nobody reads such a file
@@ -69,27 +64,21 @@ func (j *joined) surveyable() (sinks []*sink) {
 		return j.tables
 	}
 	for _, s := range j.tables {
-		path, _, _, isInsert := s.own.inserts(s.Dialect, len(s.Input.Columns))
-		if !isInsert {
+		name := sqltext.WrittenTable(sqltext.Scan(strings.Join(s.own.pieces, " NULL "), s.Dialect.Traits().Flavor))
+		if name == nil {
 			return nil
 		}
 		named := *s
-		named.Path = path
+		named.Path = pathInSQL(s.Dialect, name)
 		sinks = append(sinks, &named)
 	}
 	return sinks
 }
 
-func (s *sink) isEmptiedByCustomSQL() bool {
-	if !s.runsCustomSQL() {
-		return false
-	}
-	traits := s.Dialect.Traits()
-	schema := cmp.Or(s.Path.Schema, s.Dialect.DefaultSchema(s.c.Endpoint))
-	if !traits.SchemaFirst {
-		schema = cmp.Or(s.Path.Database, schema)
-	}
-	return sqltext.Empties(sqltext.Scan(s.customSQL, traits.Flavor), schema, s.Path.Table)
+// pathInSQL returns the table that the parts of a name in a statement mean.
+func pathInSQL(d dialect.Dialect, name sqltext.Tokens) record.TablePath {
+	last := len(name) - 1
+	return record.TablePath{Schema: plainName(d, name.At(last-1).Text), Table: plainName(d, name[last].Text)}
 }
 
 // steps returns the questions that concern the job.
@@ -103,6 +92,9 @@ func (v *survey) steps() (steps []func(context.Context) error) {
 	}
 	if slices.ContainsFunc(request.Readers, func(reader plugin.Source) bool { return nativeSource(reader) != nil }) {
 		steps = append(steps, v.findReaders)
+	}
+	if request.New && s.runsCustomSQL() && nativeSource(request.Source) != nil {
+		steps = append(steps, v.findEmptiedSources)
 	}
 	if nativeSource(request.Source) != nil || s.sourcePath().Database != "" {
 		steps = append(steps, v.findCutovers)
@@ -146,55 +138,6 @@ func nativeSource(from plugin.Source) *source.Source {
 		return nil
 	}
 	return tables
-}
-
-func (v *survey) findReaders(ctx context.Context) error {
-	for _, reader := range v.request.Readers {
-		read, err := v.readBy(ctx, reader)
-		if err != nil {
-			return err
-		}
-		for _, i := range read {
-			v.Tables[i].IsRead = true
-		}
-	}
-	v.ComparedServers = true
-	return nil
-}
-
-// readBy returns the indexes of the targets that a source reads.
-func (v *survey) readBy(ctx context.Context, reader plugin.Source) ([]int, error) {
-	from, s := nativeSource(reader), v.sinks[0]
-	if from == nil || from.Dialect().Traits().Flavor != s.Dialect.Traits().Flavor {
-		return nil, nil
-	}
-	to := source.Destination{Dialect: s.Dialect, Config: s.c, Conn: v.conn, Tables: pathsOf(v.sinks), KeepsRows: !v.replaces}
-	if len(v.sinks) > 1 {
-		return from.ReadsOf(ctx, to)
-	}
-	behind, err := s.tablesBehind(ctx, v.conn)
-	if err != nil {
-		return nil, err
-	}
-	to.Tables = append(to.Tables, behind...)
-	read, err := from.ReadsOf(ctx, to)
-	if len(read) == 0 {
-		return nil, err
-	}
-	return []int{0}, err
-}
-
-// tablesBehind returns the tables that have the rows of a view or a partitioned table, and nothing for other targets.
-func (s *sink) tablesBehind(ctx context.Context, conn *sql.Conn) ([]record.TablePath, error) {
-	exists, err := dialect.Exists(ctx, conn, s.Dialect, s.Path)
-	if err != nil || !exists {
-		return nil, err
-	}
-	used, _ := s.Dialect.Used(ctx, conn, "SELECT * FROM "+s.Dialect.Table(s.Path), false) // the user may only insert
-	if slices.ContainsFunc(used, func(path record.TablePath) bool { return path.Table == s.Path.Table }) {
-		return nil, nil
-	}
-	return used, nil
 }
 
 // probeRows sets HasRows of some tables. A table that the user may not read counts as having rows.

@@ -21,10 +21,19 @@ type Destination struct {
 	Config  connection.Config
 	Conn    *sql.Conn
 	Tables  []record.TablePath
-	// KeepsRows indicates that the sink deletes no old rows. Then a table does not count if a query consults it only in its WHERE clause,
-	// as to find the rows that are new.
-	KeepsRows bool
+	Effect  Effect
 }
+
+// Effect is what a sink does to the rows that a table has. The less it does, the more a query may consult the table, as to find
+// the rows that are new.
+type Effect uint8
+
+// The effects.
+const (
+	Replaces Effect = iota // any use of the table counts as reading it
+	Updates                // a use in the WHERE clause does not count
+	Appends                // the table counts only if the query uses no other
+)
 
 // ReadsOf returns the indexes of the tables of a destination that the source reads, whatever the addresses of the two are. Both
 // dialects must be Native. The error is permanent if a server cannot answer.
@@ -46,7 +55,7 @@ func (s *Source) ReadsOf(ctx context.Context, to Destination) (read []int, _ err
 				return err
 			}
 		}
-		ids, err := tableIDs(ctx, conn, s.dialect, s.readTables(ctx, conn, to.KeepsRows))
+		ids, err := tableIDs(ctx, conn, s.dialect, s.readTables(ctx, conn, to.Effect))
 		isRead := map[string]bool{}
 		for _, id := range ids {
 			isRead[id] = id != ""
@@ -62,13 +71,16 @@ func (s *Source) ReadsOf(ctx context.Context, to Destination) (read []int, _ err
 }
 
 // readTables returns the tables that the source names, and the stored tables behind its views and queries.
-func (s *Source) readTables(ctx context.Context, conn *sql.Conn, withoutFilters bool) (paths []record.TablePath) {
+func (s *Source) readTables(ctx context.Context, conn *sql.Conn, effect Effect) (paths []record.TablePath) {
 	for _, t := range s.tables {
 		if t.info != nil {
 			paths = append(paths, t.path)
 		}
-		if isStored := t.matched || s.begin != nil; !isStored {
-			paths = append(paths, s.tablesBehind(ctx, conn, t, withoutFilters)...)
+		if isStored := t.matched || s.begin != nil; isStored {
+			continue
+		}
+		if behind := s.tablesBehind(ctx, conn, t, effect != Replaces); effect != Appends || len(behind) == 1 {
+			paths = append(paths, behind...)
 		}
 	}
 	return paths

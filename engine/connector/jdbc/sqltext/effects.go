@@ -1,6 +1,7 @@
 package sqltext
 
 import (
+	"slices"
 	"strings"
 )
 
@@ -11,27 +12,52 @@ func WithoutFilter(query Tokens) (Tokens, bool) {
 	return query[:where], where < len(query) && !isCompound
 }
 
-// Empties reports whether a statement of a script drops a table or deletes all of its rows. schema may be empty.
-func Empties(script Tokens, schema, table string) bool {
+// WrittenTable returns the parts of the name of the table whose rows a statement inserts, updates, merges or deletes, or nil.
+func WrittenTable(statement Tokens) Tokens {
+	at := statement.Find("INTO", "UPDATE", "DELETE")
+	if at == len(statement) {
+		return nil
+	}
+	return leadingName(statement[at+1:])
+}
+
+// EmptiedTables returns the names of the tables that a script drops or empties without a condition, and does not fill again.
+func EmptiedTables(script Tokens) (names []Tokens) {
 	for len(script) > 0 {
 		end := script.Find(";")
 		statement := script[:end]
 		script = script[min(end+1, len(script)):]
 		deletesAll := statement.At(0).Is("DELETE") && statement.Find("WHERE", "JOIN", "LIMIT") == len(statement)
 		drops := statement.At(0).Is("DROP") && statement.At(1).Is("TABLE")
-		if (deletesAll || drops || statement.At(0).Is("TRUNCATE")) && namesTable(statement, schema, table) {
-			return true
+		if !deletesAll && !drops && !statement.At(0).Is("TRUNCATE") {
+			names = slices.DeleteFunc(names, func(name Tokens) bool { return mayFill(statement, name) })
+			continue
+		}
+		for _, item := range statement[1:].Split() {
+			if name := leadingName(item); name != nil {
+				names = append(names, name)
+			}
 		}
 	}
-	return false
+	return names
 }
 
-func namesTable(statement Tokens, schema, table string) bool {
-	for i, token := range statement {
-		inOtherSchema := schema != "" && statement.At(i-1).Is(".") && !strings.EqualFold(statement.At(i-2).Name(), schema)
-		if strings.EqualFold(token.Name(), table) && !statement.At(i+1).Is(".") && !inOtherSchema {
-			return true
-		}
+func mayFill(statement, name Tokens) bool {
+	isTable := func(token Token) bool { return strings.EqualFold(token.Name(), name[len(name)-1].Name()) }
+	return statement.At(0).Is("CALL", "DO", "SELECT") || slices.ContainsFunc(statement, isTable)
+}
+
+// leadingName returns the parts of the name that follows the verb of a statement and its modifiers.
+func leadingName(ts Tokens) (name Tokens) {
+	for ts.At(0).Is("FROM", "TABLE", "ONLY", "IF", "EXISTS", "IGNORE", "LOW_PRIORITY") {
+		ts = ts[1:]
 	}
-	return false
+	for len(ts) > 0 {
+		name = append(name, ts[0])
+		if !ts.At(1).Is(".") {
+			break
+		}
+		ts = ts[2:]
+	}
+	return name
 }

@@ -1,21 +1,40 @@
 package sqltext
 
 import (
+	"strings"
 	"testing"
 )
 
 func TestOnlyStatementsWithoutAConditionEmptyATable(t *testing.T) {
-	for script, want := range map[string]bool{
-		`truncate table s.t`:                true,
-		`SELECT 1; DELETE FROM "t";`:        true,
-		`DROP TABLE IF EXISTS a, t`:         true,
-		`DELETE FROM t WHERE day < now()`:   false,
-		`TRUNCATE other.t; TRUNCATE t.log`:  false,
-		`DROP INDEX i ON t -- TRUNCATE t`:   false,
-		`TRUNCATE log; UPDATE t SET n = 0;`: false,
+	for script, want := range map[string]string{
+		`truncate table s.t`:                   "s.t",
+		`SELECT 1; DELETE FROM "T";`:           `"T"`,
+		`DROP TABLE IF EXISTS a, t`:            "a t",
+		`DELETE FROM t WHERE day < now()`:      "",
+		`DROP INDEX i ON t -- TRUNCATE t`:      "",
+		`TRUNCATE a, t; INSERT INTO t TABLE b`: "a",
+		`TRUNCATE t; CALL refill()`:            "",
 	} {
-		if got := Empties(Scan(script, PostgreSQL), "s", "t"); got != want {
-			t.Errorf("%s empties s.t: got %t, want %t", script, got, want)
+		var names []string
+		for _, name := range EmptiedTables(Scan(script, PostgreSQL)) {
+			names = append(names, name.In(script))
+		}
+		if got := strings.Join(names, " "); got != want {
+			t.Errorf("%s empties %q, want %q", script, got, want)
+		}
+	}
+}
+
+func TestTheWrittenTableOfAStatement(t *testing.T) {
+	for statement, want := range map[string]string{
+		`INSERT INTO s.t AS z (a) VALUES (1) ON CONFLICT (a) DO UPDATE SET a = 1`: "s.t",
+		`WITH x AS (SELECT 1) UPDATE ONLY t SET a = 1`:                            "t",
+		`MERGE INTO t USING x ON true WHEN MATCHED THEN DELETE`:                   "t",
+		`DELETE FROM t WHERE a = 1`:                                               "t",
+		`CALL store(1)`:                                                           "",
+	} {
+		if got := WrittenTable(Scan(statement, PostgreSQL)).In(statement); got != want {
+			t.Errorf("%s writes %q, want %q", statement, got, want)
 		}
 	}
 }
