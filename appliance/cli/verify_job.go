@@ -61,18 +61,3 @@ func hasLocalState() bool {
 	}
 	return err == nil
 }
-
-// lastRun returns the job with an ID, or the newest one with a name.
-func lastRun(ctx context.Context, jobs *state.Jobs, what string) (state.Job, error) {
-	if checkID(what) == nil {
-		return jobs.Job(ctx, what)
-	}
-	same, err := jobs.SameJob(ctx, what, "", 1)
-	if err != nil {
-		return state.Job{}, err
-	}
-	if len(same) == 0 {
-		return state.Job{}, state.ErrNotFound
-	}
-	return jobs.Job(ctx, same[0].ID)
-}
