@@ -9,6 +9,7 @@ const (
 	RowsReplaced    Code = "rows_replaced"
 	RowsMissing     Code = "rows_missing"
 	RowsExtra       Code = "rows_extra"
+	RowsRepeated    Code = "rows_repeated"
 	InputSkipped    Code = "input_skipped"
 	ReadIncomplete  Code = "read_incomplete"
 	TargetDiscards  Code = "target_discards"
@@ -41,6 +42,7 @@ var Meanings = []Meaning{
 	{RowsReplaced, "Rows were replaced by a later row of the same run with the same key."},
 	{RowsMissing, "The target has fewer rows than the run has written to it."},
 	{RowsExtra, "The target has more rows than the run has written to it."},
+	{RowsRepeated, "Rows were read again after an interruption, so a target that appends may have them twice."},
 	{InputSkipped, "Files, sheets, messages, lines or tables of the source were not read."},
 	{ReadIncomplete, "The read may have missed or repeated rows, such as those of a source that changed meanwhile."},
 	{TargetDiscards, "The target accepts rows and then discards some, as a full queue does."},
