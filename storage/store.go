@@ -22,6 +22,7 @@ type Info struct {
 	Name    string // relative to the store's root, with slashes between its parts
 	Size    int64
 	ModTime time.Time
+	ETag    string // set by Stat and Scan of a transfer.Scanner, with or without quotes
 }
 
 // Page is one page of a listing, ordered by the bytes of the names.

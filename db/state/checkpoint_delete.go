@@ -106,6 +106,25 @@ func (j *Jobs) DiscardCheckpoints(ctx context.Context, jobID string, ended ...St
 	})
 }
 
+// DiscardProgress makes the COMPLETED periodic checkpoints of a pipeline that follow base ABORTED. It returns ErrConflict if an
+// attempt after the given one has begun, which may have restored one of them.
+func (j *Jobs) DiscardProgress(ctx context.Context, base Key, attempt int64) error {
+	const current = "NOT EXISTS (SELECT 1 FROM pipeline WHERE job_id = ? AND id = ? AND attempt > ?)"
+	return j.do(ctx, "discard the progress of job "+base.JobID, func() ([]db.Statement, error) {
+		rows, err := j.query(ctx, "SELECT "+current, base.JobID, base.PipelineID, attempt)
+		if err != nil {
+			return nil, err
+		}
+		if rows[0].number() == 0 {
+			return nil, fmt.Errorf("%w: attempt %d has been replaced", ErrConflict, attempt)
+		}
+		discard := db.S(`UPDATE checkpoint SET status = 'ABORTED', error = 'discarded: its rows were never published'
+			WHERE job_id = ? AND pipeline_id = ? AND id > ? AND status = 'COMPLETED' AND kind = 'checkpoint'`,
+			base.JobID, base.PipelineID, base.ID)
+		return append(db.Guard(current, base.JobID, base.PipelineID, attempt), discard), nil
+	})
+}
+
 // EndedWithCheckpoints lists jobs that FINISHED or were CANCELED and still have checkpoints other
 // than savepoints, which should have been deleted. It returns up to limit job IDs greater than
 // after, in order. It looks only at the jobs that have ended since a time, or at all for the zero time.

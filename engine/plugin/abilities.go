@@ -150,6 +150,7 @@ type ResolvedSink struct {
 	TableNamer        TableNamer
 	GuaranteeReporter GuaranteeReporter
 	LedgerSink        LedgerSink
+	WithholdingSink   WithholdingSink
 
 	// Describing the target.
 	TargetInspector  TargetInspector
@@ -196,6 +197,7 @@ func ResolveSink(s Sink) ResolvedSink {
 	out.TableNamer, _ = s.(TableNamer)
 	out.GuaranteeReporter, _ = s.(GuaranteeReporter)
 	out.LedgerSink, _ = s.(LedgerSink)
+	out.WithholdingSink, _ = s.(WithholdingSink)
 	out.TargetInspector, _ = s.(TargetInspector)
 	out.Examiner, _ = s.(Examiner)
 	out.DataWriter, _ = s.(DataWriter)

@@ -143,6 +143,15 @@ type Committer interface {
 	Close() error
 }
 
+// WithholdingSink is a Sink that can keep its rows staged across checkpoints. The commits that its writers return for a
+// provisional record.Barrier publish nothing, and make Committer.Recover keep the rows. The next other barrier publishes them.
+type WithholdingSink interface {
+	// Withholds reports whether the sink can do so with its options.
+	Withholds() bool
+	// StillStaged reports whether all rows of the commits of a provisional checkpoint are still there.
+	StillStaged(ctx context.Context, task Task, commits []State) (bool, error)
+}
+
 // Examiner is a Sink that describes its target without changing it.
 type Examiner interface {
 	// Examine returns what it has found so far if it fails.

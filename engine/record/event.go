@@ -7,6 +7,8 @@ type Barrier struct {
 	// Hold makes readers wait after the barrier until the next one arrives, which may be this one without Hold. The attempt may end
 	// while they wait.
 	Hold bool `json:"Hold,omitempty"`
+	// Provisional indicates that the checkpoint only saves the progress of a batch job, and must publish nothing.
+	Provisional bool `json:"Provisional,omitempty"`
 }
 
 // BarrierKind is the kind of checkpoint a barrier takes, in SeaTunnel's words.

@@ -10,6 +10,8 @@ func (f Feature) In(release string) bool { return Includes(release, string(f)) }
 const (
 	// TargetRecords keeps a record of cutovers and loads in SQL targets.
 	TargetRecords Feature = "0.5.0"
+	// ProvisionalCheckpoints saves the progress of batch jobs without checkpoint.interval.
+	ProvisionalCheckpoints Feature = "0.5.0"
 	// SurveyedTargets matches existing tables as their database folds names, and empties linked tables before a mirror replaces them.
 	SurveyedTargets Feature = "0.5.0"
 	// QueryTableNames names the rows of a query after the table that it reads.
