@@ -116,7 +116,7 @@ func (j *Jobs) LiveJobsContaining(ctx context.Context, part string) (ids []strin
 // in the state, because it is newer than the backup that was restored. Its commits count as not
 // acknowledged, so the pipeline repeats them. It returns ErrConflict unless the checkpoint belongs
 // to the job's current run, is newer than every completed one of its pipeline, and has no row or a
-// PENDING one. Calling it again changes nothing.
+// PENDING one, or if the job is finished or canceled. Calling it again changes nothing.
 func (j *Jobs) AdoptCheckpoint(ctx context.Context, c Checkpoint) error {
 	if len(c.Manifest.Inline) > MaxInline {
 		c.Manifest.Inline = nil
@@ -145,14 +145,15 @@ func (j *Jobs) AdoptCheckpoint(ctx context.Context, c Checkpoint) error {
 				return d, fmt.Errorf("%w: its row is %s", ErrConflict, status)
 			}
 		}
-		if job.RunID != c.RunID || job.Status.Ended() {
+		if job.RunID != c.RunID || job.Status == Finished || job.Status == Canceled {
 			return d, fmt.Errorf("%w: the job is %s in run %s, but the checkpoint belongs to run %s", ErrConflict, job.Status, job.RunID, c.RunID)
 		}
 		var inline any
 		if c.Manifest.Inline != nil {
 			inline = c.Manifest.Inline
 		}
-		d.statements = append(notEnded(c.JobID), db.Guard("(SELECT run_id FROM job WHERE id = ?) = ?", c.JobID, c.RunID)...)
+		d.statements = db.Guard("EXISTS (SELECT 1 FROM job WHERE id = ? AND run_id = ? AND status NOT IN ('FINISHED', 'CANCELED'))",
+			c.JobID, c.RunID)
 		d.statements = append(d.statements, db.Guard(`NOT EXISTS (SELECT 1 FROM checkpoint WHERE job_id = ? AND pipeline_id = ?
 			AND (id > ? AND status = 'COMPLETED' OR id = ? AND status <> 'PENDING'))`, c.JobID, c.PipelineID, c.ID, c.ID)...)
 		d.statements = append(d.statements,
