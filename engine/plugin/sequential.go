@@ -49,6 +49,7 @@ func (r *sequentialReader) Poll(ctx context.Context) (record.Event, error) {
 		r.reader = nil
 		end := r.at
 		end.Done = true
+		end.Uncertain = false
 		return record.Event{Batch: &record.Batch{Split: r.split.ID, From: r.at, To: end}}, err
 	case err != nil:
 		return record.Event{}, err

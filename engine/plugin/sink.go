@@ -26,6 +26,8 @@ type SinkFactory struct {
 	ExactlyOnceOption string
 	// Rounds indicates that the sink applies RoundingOption itself, and leaves the rounding to its server.
 	Rounds bool
+	// StoresNothing indicates that the sink has no target in which a row could be repeated.
+	StoresNothing bool
 	// MultiTable indicates that SeaTunnel runs the plugin as a MultiTableSink.
 	MultiTable bool
 	// Committer indicates that the plugin has an aggregated committer, which takes a slot.

@@ -147,6 +147,9 @@ type Split struct {
 	Table string          `json:"table,omitempty"`
 	Data  []byte          `json:"data,omitempty"` // the source's own description of the bounds
 	At    record.Position `json:"at"`             // where reading resumes
+	// Ahead has the positions beyond At, in ascending order, up to which some ledgers have the rows already. They skip rows by
+	// number. So a reader whose rows can change must pass through each of these positions, or fail. Only the engine sets it.
+	Ahead []record.Position `json:"-"`
 	// Bytes and Rows estimate the size for progress bars; 0 when unknown.
 	Bytes int64 `json:"bytes,omitempty"`
 	Rows  int64 `json:"rows,omitempty"`

@@ -32,6 +32,8 @@ type Task struct {
 	// SkipsByCount indicates, for a reader, that a ledger may be ahead of the position from which a split continues, because another
 	// writer or table is behind. The ledger then skips a number of rows.
 	SkipsByCount bool
+	// RoutesByCount indicates, for a reader, that the number of a row decides which writer gets it. See Split.Ahead.
+	RoutesByCount bool
 	// ExactlyOnce indicates that the targets have no rows beyond the position from which a source continues.
 	ExactlyOnce bool
 	// Overwrites indicates that the targets replace a row that is written again, by its key.

@@ -40,6 +40,8 @@ type Resumer interface {
 	// Resume is called before a split's rows. It fences older attempts, and returns the position up to which all
 	// tables have the rows of the split. table is the only one that gets rows of the split, or AllTables.
 	Resume(ctx context.Context, table int, split string) (record.Position, bool, error)
+	// TablePositions returns the positions of single tables in a resumed split. It may omit those that Resume has returned.
+	TablePositions(split string) []record.Position
 	// StoredRows returns, by table, how many rows of a resumed split the target has, including those of earlier
 	// attempts. It may omit tables that have none. It is called after Resume and Prepare, until the split's last batch
 	// is written.

@@ -46,6 +46,9 @@ type Position struct {
 	Token []byte `json:"token,omitempty"`
 	// Done marks the end of the split: nothing follows.
 	Done bool `json:"done,omitempty"`
+	// Uncertain indicates that reading cannot resume here, but only at the last position without this mark. Another such position,
+	// or the end of the split, must follow without waiting for new data. Checkpoints store only certain positions.
+	Uncertain bool `json:"-"`
 }
 
 // After reports whether p lies after o.

@@ -64,6 +64,13 @@ func (w *ledgerWriter) Resume(_ context.Context, table int, split string) (recor
 	return at, at.Rows > 0, nil
 }
 
+func (w *ledgerWriter) TablePositions(split string) (all []record.Position) {
+	for _, t := range w.tables {
+		all = append(all, w.position(w.key(t.Input, split)).At)
+	}
+	return all
+}
+
 func (w *ledgerWriter) StoredRows(split string) map[int]int64 {
 	rows := map[int]int64{}
 	for i, t := range w.tables {

@@ -22,7 +22,7 @@ import (
 func init() {
 	plugin.RegisterSink(&plugin.SinkFactory{
 		Promises: plugin.AllPromises(plugin.NotKept("it stores no rows")), Prototype: (*sink)(nil),
-		Spec: spec, MultiTable: true, New: open,
+		Spec: spec, MultiTable: true, StoresNothing: true, New: open,
 		Guarantee: func(*option.Values) plugin.Guarantee { return plugin.AtLeastOnce },
 	})
 }

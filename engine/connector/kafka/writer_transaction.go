@@ -112,6 +112,9 @@ func (w *transactionWriter) resume(ctx context.Context, split string) (record.Po
 	return has.at, true, nil
 }
 
+// TablePositions implements plugin.Resumer. The writer has one table.
+func (*transactionWriter) TablePositions(string) []record.Position { return nil }
+
 // StoredRows implements plugin.Resumer.
 func (w *transactionWriter) StoredRows(split string) map[int]int64 {
 	w.mu.Lock()

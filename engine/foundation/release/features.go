@@ -14,6 +14,8 @@ const (
 	ProvisionalCheckpoints Feature = "0.5.0"
 	// CopiedCursors keeps a copy of cursors and lists of delivered files in the state. An older node would not forget the copy.
 	CopiedCursors Feature = "0.5.0"
+	// WholeSplits postpones checkpoints at positions from which a source cannot resume.
+	WholeSplits Feature = "0.5.0"
 	// SurveyedTargets matches existing tables as their database folds names, and empties linked tables before a mirror replaces them.
 	SurveyedTargets Feature = "0.5.0"
 	// QueryTableNames names the rows of a query after the table that it reads.

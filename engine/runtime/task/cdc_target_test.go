@@ -200,6 +200,8 @@ func (w *simulatedLedger) Resume(_ context.Context, _ int, split string) (record
 	return p, ok, nil
 }
 
+func (w *simulatedLedger) TablePositions(string) []record.Position { return nil }
+
 func (w *simulatedLedger) StoredRows(string) map[int]int64 { return nil }
 func (w *simulatedLedger) NewRows() int64                  { return w.taken }
 

@@ -147,6 +147,8 @@ func (w ledgerWriter) Resume(_ context.Context, _ int, split string) (record.Pos
 	return p, ok, nil
 }
 
+func (w ledgerWriter) TablePositions(string) []record.Position { return nil }
+
 func (w ledgerWriter) StoredRows(split string) map[int]int64 {
 	w.sink.mu.Lock()
 	defer w.sink.mu.Unlock()

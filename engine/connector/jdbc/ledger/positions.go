@@ -232,6 +232,16 @@ func (p *Positions) load(ctx context.Context, table int, split string) (*splitPo
 	return s, nil
 }
 
+// OfTables returns the position of each table that has rows of a resumed split.
+func (p *Positions) OfTables(split string) (all []record.Position) {
+	if s := p.splits[split]; s != nil {
+		for _, row := range s.tables {
+			all = append(all, s.of(row))
+		}
+	}
+	return all
+}
+
 // StoredRows returns how many rows of a resumed split each table has.
 func (p *Positions) StoredRows(split string) map[int]int64 {
 	stored := map[int]int64{}

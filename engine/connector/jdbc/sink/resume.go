@@ -20,6 +20,9 @@ func (w resumer) Resume(ctx context.Context, table int, split string) (record.Po
 	return at, at.Rows > 0 || at.Done, err
 }
 
+// TablePositions implements plugin.Resumer.
+func (w resumer) TablePositions(split string) []record.Position { return w.positions.OfTables(split) }
+
 // StoredRows implements plugin.Resumer.
 func (w resumer) StoredRows(split string) map[int]int64 { return w.positions.StoredRows(split) }
 
