@@ -3,6 +3,7 @@ package doctor
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"seikan/appliance/unit"
@@ -66,5 +67,13 @@ func backups(f Facts) []Finding {
 		}
 		l.add(Warning, name, found, "a copy of the state that survives the disks of the nodes", enableBackups)
 	}
+	dir := localFolder(f.Config.Checkpoint.Storage)
+	if f.Config.MapStore.Enabled && isWithin(dir, f.Config.StateDir) && !sharedCheckpoints(f) {
+		l.add(Warning, dir, "the checkpoints are in the state directory: if its disk is lost, running jobs repeat rows or cannot resume",
+			"checkpoints that survive the disk of the node",
+			"stop the node, move the directory to another disk, and set namespace in seatunnel.yaml to its new path")
+	}
 	return l.all
 }
+
+func isWithin(dir, parent string) bool { return parent != "" && strings.HasPrefix(dir, parent+"/") }

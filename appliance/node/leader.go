@@ -87,6 +87,7 @@ func (l *leader) lead(ctx context.Context, changes <-chan struct{}) {
 	}
 	wg.Go(func() { l.gate.record(ctx) })
 	wg.Go(func() { l.uploads.backUp(ctx) })
+	wg.Go(func() { besides(ctx, l.Log, "copying cursors", l.copyCursors) })
 	wg.Go(func() { l.storages.keepStorages(ctx) })
 	l.keepHistory(ctx, &wg)
 	wg.Go(func() { besides(ctx, l.Log, "removing stored passwords", l.scrubState) })

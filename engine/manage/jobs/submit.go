@@ -167,7 +167,7 @@ func (s *Service) checkRestore(ctx context.Context, j *submit.Job, next *state.S
 	h, err := submit.ReadHistory(ctx, s.State, j.ID)
 	switch {
 	case errors.Is(err, state.ErrNotFound) && j.From == 0:
-		return nil, nil
+		return nil, s.checkNoTrace(ctx, j.ID)
 	case err != nil:
 		return nil, err
 	case h.Job.IsFrom(j.Op): // a retry of the same request

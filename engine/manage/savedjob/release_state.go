@@ -45,7 +45,11 @@ func (r *removal) releaseCursors(ctx context.Context) error {
 	if err != nil {
 		return r.unlessKept(err)
 	}
-	if len(objects) == 0 {
+	copied, err := incremental.HasCopy(ctx, r.Jobs, name, file)
+	if err != nil {
+		return err
+	}
+	if len(objects) == 0 && !copied {
 		return nil
 	}
 	h := Holding{Kind: "cursors"}

@@ -19,6 +19,9 @@ func (l *List) Begin(ctx context.Context, start Start) ([]report.Difference, err
 	if _, err := l.Known(ctx); err != nil {
 		return nil, err
 	}
+	if err := l.checkFirstRun(ctx, start.Version); err != nil {
+		return nil, err
+	}
 	tracks, err := tracksIn(l.known)
 	if err != nil || (len(tracks) == 0 && !start.Upgraded) { // an older node may start the next run
 		return nil, err
@@ -186,7 +189,13 @@ func (l *List) isCurrent(t track) bool {
 // Settle records what the run has done to the targets, after its last commit and before Finish. hasRead reports whether the run
 // has read rows of a table.
 func (l *List) Settle(ctx context.Context, hasRead func(table string) bool) error {
-	if _, err := l.Known(ctx); err != nil {
+	if err := l.open(ctx); err != nil {
+		return err
+	}
+	if err := l.reconcile(ctx); err != nil { // Finish would take a claim that was lost during the run for an empty one
+		return err
+	}
+	if _, err := l.refresh(ctx); err != nil {
 		return err
 	}
 	var tracks []track
@@ -196,6 +205,10 @@ func (l *List) Settle(ctx context.Context, hasRead func(table string) bool) erro
 			t = d.delivered
 		}
 		t.Copying = false
+		if t.Restored {
+			t.Restored = false
+			t.RestoredFor = l.JobID
+		}
 		if t.Prune == l.JobID {
 			t.Prune = ""
 		}

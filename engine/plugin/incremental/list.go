@@ -1,5 +1,5 @@
 // Package incremental remembers what the runs of a job have delivered, so that the next run reads only what is new. The
-// list is kept in the checkpoint storage.
+// list is kept in the checkpoint storage, with a copy in the state (copy.go).
 //
 // A run reserves what it will deliver before it reads (a claim), and adds the claim to the list once the last checkpoint
 // is committed and before the job is finished. So after a crash at any point either the list has it, or the job has not
@@ -41,6 +41,8 @@ type List struct {
 	Now      func() time.Time
 	// Sealer seals and opens the versions of items, such as cursors. It may be nil if only tracks or names of claims are needed.
 	Sealer *seal.Sealer
+	// KeepsCopy indicates that the run has release.CopiedCursors.
+	KeepsCopy bool
 
 	folder string
 	parts  map[string]bool // names of those in known
@@ -70,7 +72,10 @@ func (l *List) open(ctx context.Context) error {
 			advice.Set("job.name", "").Worded("set job.name in env")))
 	}
 	l.folder = folderOf(name, file)
-	return nil
+	if err = l.reconcile(ctx); err != nil {
+		l.folder = "" // the next call tries again
+	}
+	return err
 }
 
 // Known implements plugin.DeliveryHistory.
@@ -164,9 +169,11 @@ func (l *List) Claim(ctx context.Context, wanted map[string]string) (map[string]
 		return delivered
 	})
 	if len(mine) < len(wanted) {
-		err = l.writeSealed(ctx, l.claimName(), mine)
+		if err := l.writeSealed(ctx, l.claimName(), mine); err != nil {
+			return nil, err
+		}
 	}
-	return mine.versions(), err
+	return mine.versions(), l.reconcile(ctx, l.claimName())
 }
 
 // dropClaimedByOthers removes from mine what other runs have claimed before.
@@ -295,7 +302,7 @@ func (l *List) Finish(ctx context.Context) error {
 	}
 	mine, err := read(ctx, l.Blobs, l.claimName())
 	if errors.Is(err, storage.ErrNotExist) { // nothing was new, or an earlier call has finished
-		return nil
+		return l.reconcile(ctx)
 	}
 	if err != nil {
 		return err
@@ -309,7 +316,10 @@ func (l *List) Finish(ctx context.Context) error {
 			return err
 		}
 	}
-	return l.Blobs.Delete(ctx, l.claimName())
+	if err := l.Blobs.Delete(ctx, l.claimName()); err != nil {
+		return err
+	}
+	return l.reconcile(ctx)
 }
 
 // mergeParts replaces the parts of other runs by one if there are too many, or to seal them. That part has no owner, because
@@ -352,9 +362,15 @@ func Forget(ctx context.Context, jobs *state.Jobs, blobs storage.Store, name, fi
 	if err := checkIdle(ctx, jobs, name, file); err != nil {
 		return false, err
 	}
-	names, err := list(ctx, blobs, folderOf(name, file))
-	if err != nil || len(names) == 0 {
+	l := List{Jobs: jobs, Blobs: blobs, folder: folderOf(name, file)}
+	v, err := l.inventory(ctx)
+	if err != nil {
 		return false, err
 	}
-	return true, blobs.Delete(ctx, names...)
+	lost, err := l.lostRun(ctx, v, name, file)
+	found := lost != "" || len(content(v.stored))+len(content(v.copied)) > 0
+	if err != nil || !found {
+		return false, err
+	}
+	return true, l.erase(ctx, v)
 }

@@ -8,6 +8,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"path"
 	"slices"
@@ -125,6 +126,10 @@ func read(ctx context.Context, blobs storage.Store, name string) (items, error) 
 		return nil, fmt.Errorf("read what was delivered: %w", err)
 	}
 	defer r.Close()
+	return decode(r, name)
+}
+
+func decode(r io.Reader, name string) (items, error) {
 	damaged := func(err error) error { return fmt.Errorf("the list of delivered data is damaged: %s: %w", name, err) }
 	z, err := gzip.NewReader(r)
 	if err != nil {

@@ -29,6 +29,9 @@ type track struct {
 	Copying bool `json:"copying,omitempty"`
 	// Reset indicates that a user has asked for a full copy, until a run has begun one.
 	Reset bool `json:"reset,omitempty"`
+	// Restored indicates that the items were put back from their copy, until a run has finished. RestoredFor is the ID of that run.
+	Restored    bool   `json:"restored,omitempty"`
+	RestoredFor string `json:"restored_for,omitempty"`
 	// Prune is the ID of the run whose full copy ends by deleting all other rows, until that run has done so.
 	Prune string `json:"prune,omitempty"`
 }

@@ -83,7 +83,7 @@ func Highest(ctx context.Context, blobs storage.Store) (attempt, checkpoint int6
 }
 
 // Recover brings a restored state up to date with the checkpoint storage. It must succeed before any job is
-// started. It starts a new incarnation, adopts newer checkpoints for every job that has not ended, and records
+// started. It starts a new incarnation, adopts newer checkpoints for every job that may continue, and records
 // that this is done, so that repeating it changes nothing. It fails while the storage cannot be read.
 func Recover(ctx context.Context, jobs *state.Jobs, blobs storage.Store, incarnation, backup string, log *slog.Logger) error {
 	attempt, checkpoint, err := Highest(ctx, blobs)
@@ -114,8 +114,10 @@ func FinishRecovery(ctx context.Context, jobs *state.Jobs, blobs storage.Store, 
 		return err
 	}
 	reader := &manifestReader{blobs: blobs, log: log}
+	// A failed or stopped job may have been restored after the backup.
+	mayContinue := state.Filter{Statuses: append(state.Live().Statuses, state.Failed, state.SavepointDone)}
 	for after := ""; ; {
-		page, next, err := jobs.Jobs(ctx, state.Live(), after, 500)
+		page, next, err := jobs.Jobs(ctx, mayContinue, after, 500)
 		if err != nil {
 			return err
 		}
@@ -146,7 +148,7 @@ func adoptJob(ctx context.Context, jobs *state.Jobs, reader *manifestReader, job
 	for _, c := range rows {
 		rowsByPipeline[int(c.PipelineID)] = append(rowsByPipeline[int(c.PipelineID)], c)
 	}
-	if storage.ListingsLag(blobs) {
+	if storage.ListingsLag(blobs) && !job.Status.Ended() { // too slow for the whole history
 		more, err := unlisted(ctx, blobs, job.ID, rowsByPipeline, stored)
 		if err != nil {
 			return err
@@ -166,14 +168,28 @@ func adoptJob(ctx context.Context, jobs *state.Jobs, reader *manifestReader, job
 		}
 		found[s.Pipeline] = append(found[s.Pipeline], f)
 	}
+	mayRepeat := map[int]bool{}
 	for pipeline, all := range found {
 		adoption := Adopt(rowsByPipeline[pipeline], job.RunID, all)
+		mayRepeat[pipeline] = len(adoption.Damaged) > 0
 		if err := adoption.record(ctx, jobs, job.ID, pipeline, reader.log); err != nil {
 			return err
 		}
 	}
 	for pipeline, all := range rowsByPipeline {
-		warnManifestMissing(reader.log, job.ID, pipeline, all, found[pipeline], onStorage)
+		if !job.Status.Ended() && len(found[pipeline]) == 0 && lacksNewest(all, onStorage) {
+			mayRepeat[pipeline] = true
+			reader.log.Warn("the manifest of the newest checkpoint is gone; rows written since that checkpoint may be duplicated",
+				"job", job.ID, "pipeline", pipeline)
+		}
+	}
+	for pipeline, repeats := range mayRepeat {
+		if !repeats {
+			continue
+		}
+		if err := reportRepeats(ctx, jobs, blobs, job.ID, pipeline); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -200,18 +216,13 @@ func (a Adoption) record(ctx context.Context, jobs *state.Jobs, jobID string, pi
 	return nil
 }
 
-// warnManifestMissing warns if the manifest of a job's newest checkpoint was deleted: the job may have ended
-// after the backup, and now runs again from there.
-func warnManifestMissing(
-	log *slog.Logger, jobID string, pipeline int, rows []state.Checkpoint, newer []Found, onStorage map[string]bool,
-) {
+// lacksNewest reports whether the manifest of a pipeline's newest checkpoint is gone: the storage was lost too, or the job has
+// ended after the backup.
+func lacksNewest(rows []state.Checkpoint, onStorage map[string]bool) bool {
 	newest, _ := summarizeRows(rows)
-	for _, c := range rows {
-		if c.ID == newest && c.Status == state.CheckpointCompleted && len(newer) == 0 && !onStorage[c.Manifest.Name] {
-			log.Warn("the manifest of the newest checkpoint was deleted; if the job had ended after the backup, rows written since that checkpoint may be duplicated",
-				"job", jobID, "pipeline", pipeline, "checkpoint", newest)
-		}
-	}
+	return slices.ContainsFunc(rows, func(c state.Checkpoint) bool {
+		return c.ID == newest && c.Status == state.CheckpointCompleted && !onStorage[c.Manifest.Name]
+	})
 }
 
 // examine reads a manifest and its state blobs. Only a failing storage, or a manifest of a newer version, is

@@ -26,6 +26,7 @@ type Ref struct {
 	Inline []byte // the stored bytes as well, if they are few
 	// Settled indicates that the manifest lists no commits, so none are left to acknowledge.
 	Settled bool
+	objects *storedObjects
 }
 
 // InlineLimit is the size in bytes up to which a manifest is also stored in its row.
@@ -98,6 +99,7 @@ type Coordinator struct {
 	settled    atomic.Int64 // the newest checkpoint that was recorded without commits
 	current    atomic.Int64 // see Current
 	shared     sharedBlobs
+	objects    atomic.Pointer[storedObjects] // of the newest recorded checkpoint
 }
 
 // Current is Protocol.Current while Run is running, and 0 otherwise.
@@ -184,6 +186,7 @@ func (c *Coordinator) carryOut(ctx context.Context, d Decision, work *sync.WaitG
 		c.Tasks.Complete(d.Checkpoint)
 	case Skip:
 		c.Skipped(d.Checkpoint)
+		c.checkPresence(ctx, work)
 	case CommitAll:
 		if idle := c.queueCommits(&d); idle {
 			work.Go(func() { c.commit(ctx) })
@@ -232,6 +235,7 @@ func (c *Coordinator) store(ctx context.Context, d Store) {
 		c.Tell(Failed{Checkpoint: id, Err: err})
 		return
 	}
+	ref.objects = objectsOf(d.Manifest, ref)
 	c.refsMu.Lock()
 	c.refs[id] = ref
 	c.refsMu.Unlock()
@@ -255,6 +259,7 @@ func (c *Coordinator) record(ctx context.Context, d Record) {
 		c.settled.Store(d.Checkpoint)
 	}
 	c.shared.recorded(d.Checkpoint)
+	c.objects.Store(ref.objects)
 	c.Tell(Recorded(d))
 }
 

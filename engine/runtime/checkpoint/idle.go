@@ -7,7 +7,7 @@ import (
 )
 
 // A pipeline is idle once it has stored a checkpoint without new rows and without commits. Its periodic checkpoints then begin
-// with a probe, and are skipped if the probe finds no change. (Invariant 14)
+// with a probe, and are skipped if the probe finds no change. (Invariant 14) That ends if the storage loses the checkpoint (vanished.go).
 
 // Probe is the kind of a barrier that only asks what has changed since the stored checkpoint whose number it has. It passes the
 // readers and the queues of the sinks like any barrier, but no connector sees it, so it needs no number of its own.

@@ -131,6 +131,8 @@ func (p *Protocol) handle(now time.Duration, e Event) []Decision {
 		p.moving = true
 	case MoveOffered:
 		p.acceptOffer(now, e)
+	case Vanished:
+		p.vanished(e)
 	case Wanted:
 		p.wanted = max(p.wanted, e.After+1)
 

@@ -32,6 +32,8 @@ func Delivered(ctx context.Context, jobs *state.Jobs, blobs storage.Store, p *pl
 		JobID:    t.JobID,
 		Pipeline: t.Pipeline,
 		Now:      time.Now,
+
+		KeepsCopy: p.Has(release.CopiedCursors),
 	}, nil
 }
 
@@ -152,13 +154,14 @@ func (r *Revision) contentsOf(ctx context.Context, table string, route int) incr
 	return incremental.HasRows
 }
 
-// finishDeliveries adds what the run has delivered to the list. Rows that a copy has left fail a strict job only then, so that the
+// finishDeliveries adds what the run has delivered to the list. Left and repeated rows fail a strict job only then, so that the
 // run need not be resumed.
 func (r *Revision) finishDeliveries(ctx context.Context) ([]report.Difference, error) {
 	counters := r.account.Counters()
 	hasRead := func(table string) bool { return counters["SourceReceivedCount#"+table] > 0 }
 	r.cfg.Delivered.RememberKept(r.account.KeptRows)
 	left := r.cfg.Delivered.LeftRows(r.account.OnlyWritten(ctx))
+	left = append(left, r.cfg.Delivered.Repeated(hasRead)...)
 	for _, d := range left {
 		r.account.Planned.Report(r.cfg.Task.Log, d)
 	}

@@ -1,0 +1,147 @@
+package incremental
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/change"
+	"seikan/engine/plugin/recovery"
+)
+
+// restore puts back the objects that only the copy has, unless the storage has all of their items, as after a merge. It reports
+// whether it did.
+func (l *List) restore(ctx context.Context, missing []string) (bool, error) {
+	if len(in(partsFolder, missing)) == 0 {
+		return false, nil
+	}
+	objects, copied, err := l.readCopies(ctx, missing)
+	if err != nil {
+		return false, err
+	}
+	whole := List{Blobs: l.Blobs, JobID: "restore", folder: l.folder} // of no run, so it sees all parts and all pipelines see its own
+	if _, err := whole.refresh(ctx); err != nil || whole.known.covers(copied) {
+		return false, err
+	}
+	whole.known.merge(copied)
+	tracks, err := tracksIn(whole.known)
+	if err != nil {
+		return false, err
+	}
+	for i := range tracks {
+		tracks[i].Restored = true
+	}
+	if err := whole.store(ctx, tracks, 0); err != nil { // first, so that a crash cannot hide the loss
+		return false, err
+	}
+	for _, name := range missing {
+		if objects[name] == nil {
+			continue
+		}
+		if _, err := l.Blobs.Put(ctx, name, bytes.NewReader(objects[name])); err != nil {
+			return false, fmt.Errorf("restore what was delivered: %w", err)
+		}
+	}
+	l.Log.Warn("the checkpoint storage has lost the job's cursors or list of files; continuing from their copy, so rows may repeat")
+	return true, nil
+}
+
+// readCopies returns the copies of objects by name, and the items of the parts among them.
+func (l *List) readCopies(ctx context.Context, names []string) (map[string][]byte, items, error) {
+	objects, all := map[string][]byte{}, items{}
+	parts := in(partsFolder, names)
+	for _, name := range names {
+		data, err := l.Jobs.DeliveredCopy(ctx, name)
+		if errors.Is(err, state.ErrNotFound) { // another pipeline has found it obsolete
+			continue
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+		objects[name] = data
+		if !slices.Contains(parts, name) {
+			continue
+		}
+		part, err := decode(bytes.NewReader(data), "the copy of "+name)
+		if err != nil {
+			return nil, nil, err
+		}
+		all.merge(part)
+	}
+	return objects, all, nil
+}
+
+// covers reports whether all has each of the other items, or a later one.
+func (all items) covers(other items) bool {
+	for key, i := range other {
+		if own, found := all[key]; !found || own.at < i.at {
+			return false
+		}
+	}
+	return true
+}
+
+// lostRun returns the ID of a run that has delivered data although neither the storage nor the copy has a trace of the list, or "".
+// That is so after the restore of a backup without copies. Without a restore, an earlier release has forgotten the list.
+func (l *List) lostRun(ctx context.Context, v inventory, name, file string) (string, error) {
+	if len(v.copied)+len(v.stored) > 0 {
+		return "", nil
+	}
+	return l.Jobs.DeliveredBeforeRestore(ctx, name, file)
+}
+
+// checkFirstRun returns an error if the list is empty because it is lost, and reading everything would duplicate rows.
+func (l *List) checkFirstRun(ctx context.Context, version change.Version) error {
+	if len(l.known) > 0 {
+		return nil
+	}
+	name, file, err := identityOf(ctx, l.Jobs, l.JobID)
+	if err != nil {
+		return err
+	}
+	v, err := l.inventory(ctx)
+	if err != nil {
+		return err
+	}
+	earlier, err := l.lostRun(ctx, v, name, file)
+	if err != nil || earlier == "" {
+		return err
+	}
+	appends := func(t change.Table) bool {
+		return slices.ContainsFunc(t.Routes, func(r change.Route) bool { return !r.Overwrites })
+	}
+	facts := recovery.Facts{Upserts: !slices.ContainsFunc(version.Tables, appends), Published: true}
+	if recovery.Decide(recovery.NextStart, facts) == recovery.ReadAgain {
+		l.Log.Warn("the job's cursors or list of files are lost; reading everything again", "earlier", earlier)
+		return nil
+	}
+	return retry.Permanent(advice.Errorf("run %s has delivered data, but the job's cursors or list of files are in neither the "+
+		"checkpoint storage nor the restored backup, and reading everything again would duplicate rows. Put %s back into %s, or %s",
+		advice.Plain(earlier), advice.Plain(l.folder), advice.Plain(l.Blobs.String()), advice.Text(startOver)))
+}
+
+const repeatedCause = "the checkpoint storage had lost the job's cursors or list of files, and the run continued from their backup, " +
+	"so rows that were delivered after that backup may repeat"
+
+// Repeated returns the differences of the targets that may have got rows again, because the run has continued from the copy of a
+// lost list. hasRead is as in Settle.
+func (l *List) Repeated(hasRead func(table string) bool) (out []report.Difference) {
+	for name, d := range l.decisions {
+		continuesCopy := d.track.Restored || d.track.RestoredFor == l.JobID
+		if !continuesCopy || !hasRead(name) {
+			continue
+		}
+		for _, r := range d.table.Routes {
+			if recovery.Decide(recovery.Restart, recovery.Facts{Upserts: r.Overwrites, Published: true}) == recovery.Repeat {
+				out = append(out, d.difference(report.RowsRepeated, "", repeatedCause, startOver, route{Route: r}))
+			}
+		}
+	}
+	return out
+}
