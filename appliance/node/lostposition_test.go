@@ -138,7 +138,7 @@ func TestALostListFailsAStrictJobOnce(t *testing.T) {
 
 func TestTheStorageOverridesAnOlderBackup(t *testing.T) {
 	for _, forgets := range []bool{false, true} {
-		t.Run(fmt.Sprint("forgets=", forgets), func(t *testing.T) {
+		t.Run(fmt.Sprint("forgets ", forgets), func(t *testing.T) {
 			l := newFileLoader(t)
 			l.lastBackup()
 			l.add("b")

@@ -187,7 +187,7 @@ func adoptJob(ctx context.Context, jobs *state.Jobs, reader *manifestReader, job
 		if !repeats {
 			continue
 		}
-		if err := reportRepeats(ctx, jobs, blobs, job.ID, pipeline); err != nil {
+		if err := reportLoss(ctx, jobs, blobs, job.ID, pipeline); err != nil {
 			return err
 		}
 	}

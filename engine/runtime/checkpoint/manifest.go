@@ -55,6 +55,8 @@ type Manifest struct {
 	Sealed bool `json:"sealed,omitempty"`
 	// Acknowledged indicates that all Commits are done. It is in the checkpoint's row.
 	Acknowledged bool `json:"-"`
+	// Outdated indicates that Newest has passed over a later checkpoint, which is missing or damaged.
+	Outdated bool `json:"-"`
 }
 
 // Enumeration is the position of the source: what is left to read, and how to find more.

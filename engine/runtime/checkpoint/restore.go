@@ -38,6 +38,7 @@ func Newest(
 					"pipeline", pipeline, "checkpoint", c.ID)
 			}
 			m.Acknowledged = c.Acknowledged
+			m.Outdated = firstDamage != nil
 			return m, nil
 		}
 		notFound := errors.Is(err, storage.ErrNotExist)

@@ -114,3 +114,17 @@ func TestRecoverAdoptsForAJobThatWasRestoredAfterTheBackup(t *testing.T) {
 		}
 	}
 }
+
+func TestResumingFromAnOlderCheckpointIsReported(t *testing.T) {
+	t.Parallel()
+	p, ctx := newSweepFixture(t), t.Context()
+	job := p.job("1")
+	p.take(job, record.Checkpoint, p.complete)
+	gone := state.Checkpoint{Key: state.Key{JobID: "1", PipelineID: 1, ID: 2}, Kind: state.Periodic, RunID: job.RunID, Attempt: 1,
+		Manifest: state.Manifest{Name: "gone", Size: 1, Checksum: "c"}}
+	if err := p.jobs.AdoptCheckpoint(ctx, gone); err != nil {
+		t.Fatal(err)
+	}
+	must[*Manifest](t)(ToResume(ctx, p.jobs, p.blobs, "1", 1, p.logger()))
+	reporttest.Find(t, report.RowsRepeated, must[[]report.Difference](t)(p.jobs.SaveModeDifferences(ctx, "1", 1)))
+}
