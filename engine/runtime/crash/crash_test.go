@@ -45,7 +45,6 @@ const request = 128 << 20
 var kept [][]byte
 
 func exhaustMemory() {
-	debug.SetGCPercent(-1) // else the collector may be the first to lack memory
 	if err := platform.LimitData(8 * request); err != nil {
 		os.Exit(0)
 	}
@@ -60,6 +59,7 @@ func TestMain(m *testing.M) {
 	if die == nil {
 		os.Exit(m.Run())
 	}
+	debug.SetGCPercent(-1) // before any large buffer starts a cycle, or the collector may be the first to lack memory
 	r := NewRecorder("child")
 	if err := r.Start(os.Getenv("CRASH_DIR")); err != nil {
 		os.Exit(0)
