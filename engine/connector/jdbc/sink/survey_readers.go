@@ -55,7 +55,10 @@ func (s *sink) tablesBehind(ctx context.Context, conn *sql.Conn) ([]record.Table
 	if err != nil || !exists {
 		return nil, err
 	}
-	used, _ := s.Dialect.Used(ctx, conn, "SELECT * FROM "+s.Dialect.Table(s.Path), false) // the user may only insert
+	used, err := s.Dialect.Used(ctx, conn, "SELECT * FROM "+s.Dialect.Table(s.Path), false)
+	if err != nil && s.Dialect.Classify(err) != dialect.Permanent { // the user may be allowed only to insert
+		return nil, err
+	}
 	if slices.ContainsFunc(used, func(path record.TablePath) bool { return path.Table == s.Path.Table }) {
 		return nil, nil
 	}

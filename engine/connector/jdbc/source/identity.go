@@ -55,7 +55,11 @@ func (s *Source) ReadsOf(ctx context.Context, to Destination) (read []int, _ err
 				return err
 			}
 		}
-		ids, err := tableIDs(ctx, conn, s.dialect, s.readTables(ctx, conn, to.Effect))
+		paths, err := s.readTables(ctx, conn, to.Effect)
+		if err != nil {
+			return err
+		}
+		ids, err := tableIDs(ctx, conn, s.dialect, paths)
 		isRead := map[string]bool{}
 		for _, id := range ids {
 			isRead[id] = id != ""
@@ -71,7 +75,7 @@ func (s *Source) ReadsOf(ctx context.Context, to Destination) (read []int, _ err
 }
 
 // readTables returns the tables that the source names, and the stored tables behind its views and queries.
-func (s *Source) readTables(ctx context.Context, conn *sql.Conn, effect Effect) (paths []record.TablePath) {
+func (s *Source) readTables(ctx context.Context, conn *sql.Conn, effect Effect) (paths []record.TablePath, _ error) {
 	for _, t := range s.tables {
 		if t.info != nil {
 			paths = append(paths, t.path)
@@ -79,22 +83,25 @@ func (s *Source) readTables(ctx context.Context, conn *sql.Conn, effect Effect) 
 		if isStored := t.matched || s.begin != nil; isStored {
 			continue
 		}
-		if behind := s.tablesBehind(ctx, conn, t, effect != Replaces); effect != Appends || len(behind) == 1 {
+		behind, err := s.tablesBehind(ctx, conn, t, effect != Replaces)
+		if err != nil && s.dialect.Classify(err) != dialect.Permanent { // the reader reports a wrong query
+			return nil, err
+		}
+		if effect != Appends || len(behind) == 1 {
 			paths = append(paths, behind...)
 		}
 	}
-	return paths
+	return paths, nil
 }
 
-func (s *Source) tablesBehind(ctx context.Context, conn *sql.Conn, t *table, withoutFilter bool) []record.TablePath {
+func (s *Source) tablesBehind(ctx context.Context, conn *sql.Conn, t *table, withoutFilter bool) ([]record.TablePath, error) {
 	query, _ := sqltext.Scan(t.from, s.dialect.Traits().Flavor).Group()
 	if unfiltered, ok := sqltext.WithoutFilter(query); ok && withoutFilter {
 		if used, err := s.dialect.Used(ctx, conn, unfiltered.In(t.from), false); err == nil { // it may need its GROUP BY
-			return used
+			return used, nil
 		}
 	}
-	used, _ := s.dialect.Used(ctx, conn, "SELECT * FROM "+t.from, false) // the reader reports a wrong query
-	return used
+	return s.dialect.Used(ctx, conn, "SELECT * FROM "+t.from, false)
 }
 
 func tableIDs(ctx context.Context, conn *sql.Conn, d dialect.Dialect, paths []record.TablePath) ([]string, error) {
