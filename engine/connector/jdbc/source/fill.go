@@ -28,6 +28,7 @@ type filler struct {
 	drop  []int // indexes of the invalid rows
 	bad   []plugin.DirtyRow
 	at    record.Position // where the batch begins
+	token positionToken   // of at
 
 	// The order columns of the last row. A keeper saves them without allocating, and batch converts them.
 	last        []driver.Value
@@ -57,6 +58,10 @@ func (s *splitReader) newFiller(reader dialect.RowReader) *filler {
 			f.last[i] = k.v
 		}
 		f.same = p.Same
+		f.token = p
+	}
+	if s.rereadsTies {
+		f.same = 0
 	}
 	return f
 }
@@ -135,13 +140,16 @@ func (f *filler) batch() (*record.Batch, []plugin.DirtyRow, error) {
 	}
 	b := record.NewBatch(f.owner.table.schema, f.reader.Batch())
 	b.From = f.at
-	b.To = record.Position{Rows: f.at.Rows + int64(f.rows)}
-	token, err := f.token()
-	if err != nil {
-		b.Release()
-		return nil, nil, err
+	b.To = record.Position{Rows: f.at.Rows + int64(f.rows), Uncertain: f.owner.uncertain}
+	if p := f.position(b); p != nil {
+		token, err := json.Marshal(p)
+		if err != nil {
+			b.Release()
+			return nil, nil, err
+		}
+		f.token = *p
+		b.To.Token = token
 	}
-	b.To.Token = token
 	if len(f.drop) > 0 {
 		valid, err := record.Filter(b, f.validRows())
 		b.Release()
@@ -159,10 +167,10 @@ func (f *filler) batch() (*record.Batch, []plugin.DirtyRow, error) {
 	return b, bad, nil
 }
 
-// token encodes what a reader needs to continue after the last row. It is nil if the number of rows is enough.
-func (f *filler) token() ([]byte, error) {
+// position returns what a reader needs to continue after the rows of a batch. It is nil if the number of rows is enough.
+func (f *filler) position(b *record.Batch) *positionToken {
 	if len(f.last) == 0 && f.checksum == nil {
-		return nil, nil
+		return nil
 	}
 	values := make([]storedValue, len(f.last))
 	for i, v := range f.last {
@@ -170,11 +178,30 @@ func (f *filler) token() ([]byte, error) {
 	}
 	switch {
 	case f.owner.sorted:
-		return json.Marshal(positionToken{Last: values, Same: f.same, Snapshots: f.owner.snapshots})
+		return &positionToken{Last: values, Same: f.same, Snapshots: f.owner.snapshots}
 	case len(values) == 0:
-		return json.Marshal(positionToken{Sum: f.checksum.sum, Snapshots: f.owner.snapshots})
+		return &positionToken{Sum: f.checksum.sum, Snapshots: f.owner.snapshots}
 	}
-	return json.Marshal(positionToken{Key: values, Same: f.same, Snapshots: f.owner.snapshots})
+	out := &positionToken{Key: values, Same: f.same, Snapshots: f.owner.snapshots}
+	continuesTies := f.same > int64(f.rows)
+	switch {
+	case !f.owner.countsTies(values) || f.owner.uncertain:
+	case !continuesTies:
+		out.Ties = sumOfLast(b.Data, f.same)
+	case f.token.Ties != 0:
+		out.Ties = f.token.Ties + sumOfLast(b.Data, f.same)
+	}
+	return out
+}
+
+// hasKey reports whether the reader's current row has these order columns.
+func (f *filler) hasKey(key []storedValue) bool {
+	for i, k := range key {
+		if !equal(k.v, f.key(i)) {
+			return false
+		}
+	}
+	return true
 }
 
 // validRows returns for each row of the batch whether it is valid.

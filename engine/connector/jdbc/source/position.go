@@ -12,6 +12,10 @@ type positionToken struct {
 	Same int64         `json:"n"`
 	// Last replaces Key if a query is read in its own order. Earlier versions refuse such a position, because it has no Key.
 	Last []storedValue `json:"l,omitempty"`
+	// Ties is the sum of the hashes of the Same rows, if Key is not unique. Releases before 0.5.0 store none.
+	Ties uint64 `json:"t,omitempty"`
+	// Complete indicates that the Same rows were all that had Key.
+	Complete bool `json:"a,omitempty"`
 	// Sum replaces Key in a table without one, see checksum.
 	Sum uint64 `json:"c,omitempty"`
 	// Snapshots are those from which the rows before were read, see Capture.
@@ -25,18 +29,19 @@ type rowSkipper struct {
 	rows int64          // number of rows to skip regardless of their key
 	sum  *uint64        // the checksum that those must have, or nil
 	last []storedValue  // the key that the last of those must have, or nil; see check
+	ties tieCheck
 	// exact indicates that key is unique, and that its row may be filtered out. A row that looks equal is another one then.
 	exact bool
 }
 
-// covers reports whether the row with key was already read.
-func (p *rowSkipper) covers(key func(i int) driver.Value) bool {
+// covers reports whether the row with key was already read, and whether it is one of those that the position has counted.
+func (p *rowSkipper) covers(key func(i int) driver.Value) (covered, counted bool) {
 	if p.rows > 0 {
 		p.rows--
-		return true
+		return true, p.rows < p.ties.rows
 	}
 	if p.same == 0 {
-		return false
+		return false, false
 	}
 	exact, alike := true, true
 	for i, k := range p.key {
@@ -53,7 +58,7 @@ func (p *rowSkipper) covers(key func(i int) driver.Value) bool {
 	case !alike:
 		p.same = 0
 	}
-	return alike
+	return alike, exact
 }
 
 // looksEqual compares like a database that ignores case or trailing spaces.

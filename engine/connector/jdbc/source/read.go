@@ -3,13 +3,11 @@ package source
 import (
 	"context"
 	"errors"
-	"io"
 	"time"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
-	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/cleanup"
 	"seikan/engine/plugin"
@@ -35,6 +33,11 @@ type splitReader struct {
 	sorted bool            // the rows come in the order of the query, not in that of order
 	shared *sharedSnapshot // nil for the newest data
 
+	uncertain   bool   // the rows have no order in which reading could resume
+	stop        *stop  // of the current statement; nil if it reads to the end of the split
+	rereadsTies bool   // see ties.go
+	held        *chunk // see flush
+
 	snapshots []snapshotSpan // see Capture
 	chunks    chan chunk
 	scanned   chan struct{}      // closed when the statement has ended
@@ -53,9 +56,14 @@ func (r *reader) open(ctx context.Context, split plugin.Split) (plugin.SplitRead
 	}
 	s := &splitReader{reader: r, whole: t.schema, split: split, chunks: make(chan chunk, 1), filling: reservation{task: r.task}}
 	s.table = t.without(r.task.Pushdown[split.Table].Omitted)
-	s.order, _ = s.table.order()
+	order, total := s.table.order()
+	s.order = order
+	s.uncertain = !total && !r.source.snapshot
 	s.sorted = t.keepsOrder(split)
 	if s.shared, err = r.snapshotOf(split); err != nil {
+		return nil, err
+	}
+	if s.stop, err = s.nextStop(); err != nil {
 		return nil, err
 	}
 	statement, args, skip, err := s.statement()
@@ -69,7 +77,7 @@ func (r *reader) open(ctx context.Context, split plugin.Split) (plugin.SplitRead
 		defer close(s.scanned)
 		defer close(s.chunks)
 		defer s.filling.drop()
-		if err := s.scan(ctx, statement, args, skip); err != nil && ctx.Err() == nil {
+		if err := s.scanAll(ctx, statement, args, skip); err != nil && ctx.Err() == nil {
 			s.send(ctx, chunk{err: advice.Errorf("%s: %w", t.reading(), s.explainChange(ctx, err))})
 		}
 	}()
@@ -134,6 +142,29 @@ func (s *splitReader) Close() error {
 	}
 }
 
+// scanAll runs the first statement of the split, and those that follow a stop or changed ties.
+func (s *splitReader) scanAll(ctx context.Context, statement string, args []any, skip rowSkipper) error {
+	for {
+		err := s.scan(ctx, statement, args, skip)
+		switch {
+		case errors.Is(err, errTiesChanged):
+			s.rereadTies()
+		case err != nil || s.stop == nil:
+			return err
+		default:
+			s.split.At = s.stop.at
+			s.rereadsTies = false
+			if s.stop, err = s.nextStop(); err != nil {
+				return err
+			}
+		}
+		s.order, _ = s.table.order() // the last statement has changed the indexes
+		if statement, args, skip, err = s.statement(); err != nil {
+			return err
+		}
+	}
+}
+
 // scan runs the statement and passes on its rows in batches.
 func (s *splitReader) scan(ctx context.Context, statement string, args []any, skip rowSkipper) (err error) {
 	d := s.reader.source.dialect
@@ -146,7 +177,7 @@ func (s *splitReader) scan(ctx context.Context, statement string, args []any, sk
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, end(err == nil && !s.table.hasOwnQuery)) }()
+	defer func() { err = errors.Join(err, end(err == nil && !s.table.hasOwnQuery && s.stop == nil)) }()
 	if s.table.column != nil && !s.table.hasOwnQuery && len(args) > 0 {
 		if err := d.PreferIndex(ctx, conn, s.table.path, s.table.column.name); err != nil {
 			return err
@@ -164,76 +195,6 @@ func (s *splitReader) scan(ctx context.Context, statement string, args []any, sk
 		rows = s.table.times(ctx, conn, rows, s.reader.task)
 	}
 	return s.pump(ctx, rows, statement, skip)
-}
-
-// pump passes on the rows of a statement that are not skipped.
-func (s *splitReader) pump(ctx context.Context, rows dialect.RowReader, statement string, skip rowSkipper) error {
-	f := s.newFiller(rows)
-	began := time.Now()
-	maxRows := s.reader.task.MaxRows() // each call copies the task
-	for {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		switch err := rows.Next(); {
-		case err == io.EOF && skip.last != nil && skip.rows > 0:
-			return errResultChanged
-		case err == io.EOF && skip.sum != nil && skip.rows > 0:
-			return errTableChanged
-		case err == io.EOF:
-			_, err := s.flush(ctx, f)
-			return err
-		case err != nil && errors.As(err, new(dialect.LargeRowError)):
-			return f.atNextRow(err)
-		case err != nil:
-			return dialect.Failed(s.reader.source.dialect, err, statement)
-		}
-		skipped := f.skippedRow()
-		if skipped != nil && f.omitsOrder(skipped) {
-			return f.atNextRow(s.reader.source.rowLimit.Exceeded(skipped.Bytes))
-		}
-		if err := skip.check(f.key); err != nil {
-			return err
-		}
-		if f.checksum != nil {
-			f.checksum.add(rows)
-			if skip.sum != nil && skip.rows == 1 && *skip.sum != f.checksum.sum {
-				return errTableChanged
-			}
-		}
-		if skip.covers(f.key) {
-			s.filling.drop()
-			continue
-		}
-		if f.rows == 0 {
-			began = time.Now()
-		}
-		f.add(skipped)
-		// Asking for the time costs a few percent, so a row that comes quickly after many others does not do it.
-		late := (f.rows < 64 || f.rows%64 == 0) && time.Since(began) > maxWait/4
-		if f.rows == maxRows || f.bytes >= plugin.BatchBytes || late || s.filling.release != nil {
-			if more, err := s.flush(ctx, f); !more || err != nil {
-				return err
-			}
-		}
-	}
-}
-
-// flush sends the rows that f has collected, and reports whether the reader is still open.
-func (s *splitReader) flush(ctx context.Context, f *filler) (bool, error) {
-	if f.rows == 0 {
-		return true, nil
-	}
-	release, err := s.filling.take(ctx, int64(f.bytes))
-	if err != nil {
-		return false, err
-	}
-	b, bad, err := f.batch()
-	if err != nil {
-		release()
-		return false, err
-	}
-	return s.send(ctx, chunk{batch: padded(b, s.whole), bad: bad, release: release}), nil
 }
 
 // reading returns what has failed if the table's statement fails.

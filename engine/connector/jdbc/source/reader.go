@@ -43,6 +43,7 @@ func (r *reader) Add(ctx context.Context, split plugin.Split) error {
 	}
 	if _, total := t.order(); !total {
 		split.At = record.Position{}
+		split.Ahead = nil
 	}
 	return r.Reader.Add(ctx, split)
 }

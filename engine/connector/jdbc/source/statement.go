@@ -38,6 +38,11 @@ func (s *splitReader) statement() (text string, args []any, skip rowSkipper, err
 		args = append(args, more...)
 	}
 
+	if upTo, more := s.upToStop(len(args) + 1); upTo != "" {
+		conditions = append(conditions, upTo)
+		args = append(args, more...)
+	}
+
 	pushed, err := s.pushedCondition(b, skip)
 	if err != nil {
 		return "", nil, skip, err
@@ -153,9 +158,9 @@ func (s *splitReader) after(first int) (text string, args []any, skip rowSkipper
 		return "", nil, skip, retry.Permanent(fmt.Errorf("position of split %s has %d key columns, the table's order %d; the table's key has changed",
 			s.split.ID, len(p.Key), len(s.order)))
 	case slices.ContainsFunc(p.Key, storedValue.isNull): // comparisons with null are never true
-		return "", nil, rowSkipper{rows: at.Rows}, nil
+		return "", nil, s.skipperAmongNulls(p), nil
 	}
-	skip.same = p.Same
+	skip = s.skipperOfTies(p)
 	for _, k := range p.Key {
 		skip.key = append(skip.key, k.v)
 	}
