@@ -23,6 +23,12 @@ type About struct {
 	Members     []string `json:"members"`        // addresses of all nodes
 }
 
+// Drained is the answer to a drain.
+type Drained struct {
+	// Awaited are the IDs of the jobs that stay on the node until they have completed their current splits.
+	Awaited []string `json:"awaited,omitempty"`
+}
+
 // NodeRequest names a node, by its id or address, and what to change.
 type NodeRequest struct {
 	Node string            `json:"node"`

@@ -134,7 +134,7 @@ var (
 	MethodClusterRetire    = NewMethod[NodeRequest, Empty]("cluster.retire")
 	MethodClusterTransfer  = NewMethod[NodeRequest, Empty]("cluster.transfer")
 	MethodClusterBootstrap = NewMethod[Empty, Empty]("cluster.bootstrap")
-	MethodNodeDrain        = NewMethod[NodeRequest, Empty]("node.drain")
+	MethodNodeDrain        = NewMethod[NodeRequest, Drained]("node.drain")
 	MethodNodeTags         = NewMethod[NodeRequest, Empty]("node.tags")
 	MethodRefuses          = NewMethod[NodeRequest, bool]("refuses")
 	MethodKeyOwn           = NewMethod[bool, NodeKeys]("key.own")

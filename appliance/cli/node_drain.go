@@ -15,20 +15,25 @@ func nodeDrainCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comm
 	c := &cobra.Command{Use: "drain NODE", Short: "Move the tasks of a node to other nodes and give it no new ones", Args: exactlyOne("a node's id or address"),
 		Long: "Drain moves the tasks of a node to other nodes. The node accepts no new ones, even after a restart, until --off.",
 		RunE: func(c *cobra.Command, args []string) error {
-			if err := changeNode(c.Context(), t, *p, api.MethodNodeDrain, api.NodeRequest{Node: args[0], On: !off}); err != nil {
+			var drained api.Drained
+			if err := changeNode(c.Context(), t, *p, api.MethodNodeDrain, api.NodeRequest{Node: args[0], On: !off}, &drained); err != nil {
 				return err
 			}
 			if off {
 				return printResult(t, *output, fmt.Sprintf("node %s accepts tasks again", args[0]))
 			}
-			return printResult(t, *output, fmt.Sprintf("node %s is draining: its tasks move to other nodes, and it accepts no new ones", args[0]))
+			result := fmt.Sprintf("node %s is draining: its tasks move to other nodes, and it accepts no new ones", args[0])
+			for _, job := range drained.Awaited {
+				result += fmt.Sprintf("\nthe drain waits for job %s to complete its current splits, because a move would repeat their rows", job)
+			}
+			return printResult(t, *output, result)
 		}}
 	c.Flags().BoolVar(&off, "off", false, "let the node accept tasks again")
 	return c
 }
 
 // changeNode sends a request about one node, which the user may call by a name that the cluster does not know.
-func changeNode(ctx context.Context, t *terminal, p clusterTarget, method api.Method[api.NodeRequest, api.Empty], q api.NodeRequest) error {
+func changeNode[A any](ctx context.Context, t *terminal, p clusterTarget, method api.Method[api.NodeRequest, A], q api.NodeRequest, answer *A) error {
 	n, err := findNode(ctx, t, p, q.Node)
 	var c coded
 	if errors.As(err, &c) && c.code == exitNotFound {
@@ -38,5 +43,5 @@ func changeNode(ctx context.Context, t *terminal, p clusterTarget, method api.Me
 		return err
 	}
 	q.Node = n.ID
-	return ask(ctx, t, p, method, q, nil)
+	return ask(ctx, t, p, method, q, answer)
 }

@@ -20,7 +20,7 @@ func nodeTagsCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comma
 				}
 				q.Tags[k] = v
 			}
-			if err := changeNode(c.Context(), t, *p, api.MethodNodeTags, q); err != nil {
+			if err := changeNode(c.Context(), t, *p, api.MethodNodeTags, q, nil); err != nil {
 				return err
 			}
 			if len(args) == 1 {

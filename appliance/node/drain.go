@@ -62,37 +62,49 @@ func (p *placement) storeDrain(on bool) error {
 	return durable.SyncDir(p.Config.StateDir)
 }
 
-func (p *placement) drainNode(ctx context.Context, q api.NodeRequest) (api.Empty, error) {
-	err := p.peers.Forward(ctx, methodDraining, q)
+func (p *placement) drainNode(ctx context.Context, q api.NodeRequest) (api.Drained, error) {
+	var out api.Drained
+	_, addr, err := p.peers.Find(q.Node)
+	if err != nil {
+		return out, err
+	}
+	err = methodDraining.Call(ctx, p.peers.To(addr), q, &out)
 	if err == nil && q.On {
 		p.audit(ctx, state.NodeDrained, q.Node)
 	} else if err == nil {
 		p.audit(ctx, state.NodeResumed, q.Node)
 	}
-	return api.Empty{}, err
+	return out, err
 }
 
-func (p *placement) setDraining(ctx context.Context, q api.NodeRequest) (api.Empty, error) {
+func (p *placement) setDraining(ctx context.Context, q api.NodeRequest) (api.Drained, error) {
 	p.changingDrain.Lock()
 	defer p.changingDrain.Unlock()
 	if err := p.storeDrain(q.On); err != nil {
-		return api.Empty{}, fmt.Errorf("record whether this node is drained: %w", err)
+		return api.Drained{}, fmt.Errorf("record whether this node is drained: %w", err)
 	}
 	p.drained.Store(q.On)
 	p.Log.Info("drain setting changed by an administrator", "draining", q.On)
 	if p.stopping.Load() { // the setting is for the next process
-		return api.Empty{}, nil
+		return api.Drained{}, nil
 	}
 	if !q.On {
 		p.worker.Resume()
-		return api.Empty{}, p.waitReported(ctx)
+		return api.Drained{}, p.waitReported(ctx)
+	}
+	awaited, wait := p.worker.CompleteSplits()
+	if len(awaited) > 0 {
+		p.Log.Info("the drain waits for jobs that would repeat rows if they moved within a split", "jobs", awaited)
 	}
 	p.Background.Go(func() {
+		if !wait() || p.stopping.Load() {
+			return
+		}
 		ctx, cancel := context.WithTimeout(context.Background(), cmp.Or(p.Config.Drain, drainWithin))
 		defer cancel()
 		p.drain(ctx)
 	})
-	return api.Empty{}, nil
+	return api.Drained{Awaited: awaited}, nil
 }
 
 // drain waits until the master, which may be this node, has ended the tasks of this node with a checkpoint, and then

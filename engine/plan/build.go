@@ -310,6 +310,7 @@ func (b *builder) planPipelines(sources, order, sinks []*node) *Plan {
 	for i, p := range plan.Pipelines {
 		b.announceKeys(p)
 		b.pushDown(p)
+		b.planPostponements(p)
 		if err := b.checkChanges(p); err != nil {
 			b.reportFailure(sources[i], err)
 		}

@@ -62,6 +62,9 @@ type Pipeline struct {
 
 	sinkCount int // how many Sinks there will be, for the guarantee of those that are made first
 
+	postponements map[string]Postponement // by source table
+	moveWaits     bool
+
 	keys      derivedKeys
 	contents  contents    // nil without masks
 	exposures []*Exposure // by vertex; nil without masks

@@ -76,6 +76,7 @@ type splitReader struct {
 	taken   int   // rows of rest that have been returned
 
 	metaColumn string
+	rereads    bool // see plugin.SourceTraits
 }
 
 func (r *splitReader) Next(ctx context.Context) (*record.Batch, error) {
@@ -90,10 +91,17 @@ func (r *splitReader) Next(ctx context.Context) (*record.Batch, error) {
 	n := batchLength(r.rest.items, r.task.MaxRows())
 	items := r.rest.items[:n]
 	r.rest.items = r.rest.items[n:]
-	if len(r.rest.items) == 0 && r.rest.token != nil {
-		r.split.At.Token = r.rest.token
-	}
+	r.advance(r.rest, len(r.rest.items) == 0)
 	return r.decode(ctx, items)
+}
+
+// advance sets the token for a batch of a page. Reading can resume only at the end of a page that has one.
+func (r *splitReader) advance(p page, atEnd bool) {
+	resumable := atEnd && p.token != nil
+	if resumable {
+		r.split.At.Token = p.token
+	}
+	r.split.At.Uncertain = r.rereads && !resumable
 }
 
 // batchLength returns how many of the first items make up a batch.
@@ -113,13 +121,11 @@ func (r *splitReader) nextRows(ctx context.Context) (*record.Batch, error) {
 	r.taken = min(p.rows.Rows(), from+r.task.MaxRows())
 	b := record.NewBatch(r.table, p.rows.Data.NewSlice(int64(from), int64(r.taken)))
 	defer b.Release()
+	r.advance(p, r.taken == p.rows.Rows())
 	if r.taken == p.rows.Rows() {
 		p.rows.Release()
 		r.rest = page{}
 		r.taken = 0
-		if p.token != nil {
-			r.split.At.Token = p.token
-		}
 	}
 	b.From.Rows = r.split.At.Rows
 	keep := make([]bool, b.Rows())

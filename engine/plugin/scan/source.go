@@ -104,6 +104,7 @@ func (s *Source) Reader(_ context.Context, task plugin.Task) (plugin.Reader, err
 		ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 		r := &splitReader{task: task, split: split, table: s.Readings[i].Schema(), decoder: decoder, pages: make(chan page), cancel: cancel}
 		r.metaColumn = s.MetaColumn
+		r.rereads = s.Rereads
 		go func() {
 			defer close(r.pages)
 			r.err = s.Read(ctx, split, &Output{Task: task, ctx: ctx, pages: r.pages})

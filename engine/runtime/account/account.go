@@ -94,6 +94,7 @@ type Account struct {
 	cfg         Config
 	coordinator Coordinator
 	earlier     map[string]int64 // see earlierCounts
+	countsTwice bool             // the restored counters have rows that are read again; set by FindRepeats
 
 	checkpointed chan struct{}                 // has an element if a checkpoint has been recorded since the report was looked at
 	drained      atomic.Bool                   // see Drained

@@ -41,7 +41,7 @@ func (a *Account) differences(counters map[string]int64) []report.Difference {
 	a.addDifferences(a.Reported.Take())
 	return report.Merge(
 		a.Planned.List(),
-		a.found.List(),
+		a.withoutDisproved(a.found.List()),
 		a.compared.Load().differences,
 		rejectedDifferences(counters, a.cfg.Plan.Env.Dirty),
 		outOfSyncDifferences(a.coordinator.TableStates()),

@@ -46,5 +46,5 @@ func (a *Account) CheckStrict(ctx context.Context) error {
 
 // Enforced returns the differences that fail a strict job or cutover. The account forgets those whose remedy the sinks confirm.
 func (a *Account) Enforced(ctx context.Context) []report.Difference {
-	return a.withoutRemedied(ctx, a.differences(a.Counters()))
+	return a.withoutRemedied(ctx, a.withoutPendingRepeats(a.differences(a.Counters())))
 }

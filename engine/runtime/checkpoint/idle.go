@@ -23,6 +23,10 @@ const (
 	Changed
 )
 
+// Postponed is a preliminary answer to any other barrier: the subtask is working towards a position from which it can resume. Each
+// such answer restarts the checkpoint's timeout.
+const Postponed = Changed + 1
+
 // PositionInterval is the usual Config.PositionInterval. Only a build with failpoints changes it.
 var PositionInterval = time.Minute
 

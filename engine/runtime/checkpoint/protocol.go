@@ -140,6 +140,10 @@ func (p *Protocol) handle(now time.Duration, e Event) []Decision {
 	case Allocated:
 		return p.allocated(now, e)
 	case Ack:
+		if e.Change == Postponed {
+			p.postpone(now, e.Checkpoint)
+			return nil
+		}
 		if e.Change != 0 {
 			return p.probed(now, e)
 		}
@@ -303,6 +307,14 @@ func (p *Protocol) ack(now time.Duration, e Ack) []Decision {
 	}
 	cp.step = enumerating
 	return []Decision{Enumerate{cp.id}}
+}
+
+// postpone restarts the timeout of a checkpoint that waits for its subtasks.
+func (p *Protocol) postpone(now time.Duration, checkpoint int64) {
+	if cp := p.pendingAt(checkpoint, collecting); cp != nil {
+		cp.since = now
+		cp.timeouts = 0
+	}
 }
 
 // enumerated assembles the manifest. It lists the uncommitted work of earlier checkpoints too, so that a restore needs

@@ -35,7 +35,7 @@ func (d *decider) nextStatus(j JobSnapshot, p PipelineSummary, attempt PipelineS
 		row.Permanent = report.Permanent
 		return endAttempt(row, state.PipelineFailed, d.failureReason(attempt), report.Error)
 	}
-	if end, ended := d.endByNode(attempt, reports); ended {
+	if end, ended := d.endByNode(p, attempt, reports); ended {
 		return end
 	}
 	if countStarted(reports) == len(tasks) && row.Status != state.PipelineRunning {
@@ -87,7 +87,7 @@ func (d *decider) reportedEnd(attempt PipelineSnapshot, reports []rpc.TaskReport
 }
 
 // endByNode returns the end of an attempt one of whose nodes is lost, has stopped a task, or must be left.
-func (d *decider) endByNode(attempt PipelineSnapshot, reports []rpc.TaskReport) (end Save, ended bool) {
+func (d *decider) endByNode(p PipelineSummary, attempt PipelineSnapshot, reports []rpc.TaskReport) (end Save, ended bool) {
 	row := attempt.Row
 	var stoppedTask, stopReason string
 	for i, name := range attempt.tasks() {
@@ -111,7 +111,7 @@ func (d *decider) endByNode(attempt PipelineSnapshot, reports []rpc.TaskReport) 
 		}
 		return endAttempt(row, state.PipelineFailed, state.ReasonMoved, message), true
 	}
-	if addr, reason := d.mustLeave(attempt, reports); reason != "" {
+	if addr, reason := d.mustLeave(p, attempt, reports); reason != "" {
 		message := advice.New("node %s is draining: %s", advice.Plain(addr), advice.Text(reason))
 		row.Failure = &state.Failure{Node: addr, Parts: advice.Pack(message)}
 		return endAttempt(row, state.PipelineCanceled, state.ReasonMoved, message.Error()), true
@@ -213,14 +213,15 @@ func (d *decider) drainingNode(attempt PipelineSnapshot) (TaskLocation, bool) {
 
 // mustLeave says why a pipeline leaves a draining node without a checkpoint: its coordinator took none in time,
 // or the node never started the task. Pipelines without a coordinator are short and may end there.
-func (d *decider) mustLeave(attempt PipelineSnapshot, reports []rpc.TaskReport) (addr, reason string) {
+func (d *decider) mustLeave(p PipelineSummary, attempt PipelineSnapshot, reports []rpc.TaskReport) (addr, reason string) {
 	at, draining := d.drainingNode(attempt)
 	if !draining {
 		return "", ""
 	}
 	n := d.Nodes[at.Node]
 	_, hasCoordinator := attempt.Placement[string(rpc.Coordinator)]
-	if hasCoordinator && d.Now-max(n.Draining, attempt.Since) > moveWithin {
+	completesSplits := p.MoveWaits && attempt.Row.Status == state.PipelineRunning // only checkpoint.timeout limits a task that hangs
+	if hasCoordinator && !completesSplits && d.Now-max(n.Draining, attempt.Since) > moveWithin {
 		return at.Addr, fmt.Sprintf("no checkpoint within %v", moveWithin)
 	}
 	for i, name := range attempt.tasks() {

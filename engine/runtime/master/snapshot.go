@@ -174,6 +174,8 @@ type PipelineSummary struct {
 	// Rerun and Direct say what a failure leaves behind, see rerunOf.
 	Rerun  Rerun `json:"rerun,omitempty"`
 	Direct bool  `json:"direct,omitempty"`
+	// MoveWaits is plan.Pipeline.MoveWaits.
+	MoveWaits bool `json:"move_waits,omitempty"`
 }
 
 // slots is how many slots a task takes: one for each subtask, and for the coordinator one for its enumerator

@@ -40,6 +40,9 @@ func (c *Subtask) Complete(id int64) {
 
 // passBarrier answers a barrier, and returns when the reader may continue.
 func (c *Subtask) passBarrier(ctx context.Context, b record.Barrier) error {
+	if c.postpone(b) {
+		return nil
+	}
 	err := c.forwardBarrier(ctx, b)
 	for err == nil && b.Hold {
 		c.activity.Store("waiting for the pipeline to move")
@@ -70,6 +73,7 @@ func (c *Subtask) forwardBarrier(ctx context.Context, b record.Barrier) error {
 		open: slices.Clone(c.order),
 	}
 	a.ack.Account = c.readerAccount()
+	a.ack.Account.Counts = account.AddCounts(a.ack.Account.Counts, c.uncertain.uncertainCounts(a.ack.Counters))
 	for _, id := range c.order {
 		s := *c.splits[id]
 		s.Held = nil // the writers report it again

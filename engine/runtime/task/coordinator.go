@@ -31,8 +31,7 @@ type PipelineCoordinator struct {
 	committers  map[target]plugin.ResolvedCommitter
 	completed   chan int64 // newest completed checkpoint
 
-	traits         plugin.SourceTraits // which may take as long to compute as there are tables
-	resumesExactly bool
+	traits plugin.SourceTraits // which may take as long to compute as there are tables
 
 	account *account.Account
 
@@ -99,6 +98,9 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := pc.account.FindRepeats(ctx, restored, pc.cfg.uncertainRows); err != nil {
+		return err
+	}
 	if err := pc.cfg.Revision.Begin(ctx, pc, pc.account, restored); err != nil {
 		return pc.located(inVertex(p.Source.Action, err), 0)
 	}
@@ -121,7 +123,6 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	pc.enumeration.withheld = pc.savesSplits()
 	pc.traits = p.Source.Source.Traits()
 	pc.enumeration.watches = pc.traits.Unbounded && pc.enumeration.handover.listener == nil
-	pc.resumesExactly = resumesExactly(pc.traits, pc.cfg.Plan.Env)
 	pc.enumeration.handover.saved = pc.enumeration.handover.listener != nil
 	skips := pc.cfg.Plan.Has(release.SkippedCheckpoints)
 	pc.coordinator = &checkpoint.Coordinator{
@@ -174,6 +175,10 @@ func (pc *PipelineCoordinator) Splits() *Enumeration { return pc.enumeration }
 // Ack takes a subtask's answer to a barrier. The limits of env.dirty and env.strict are checked first, so that nothing
 // beyond them is committed.
 func (pc *PipelineCoordinator) Ack(a checkpoint.Ack) {
+	if a.Change == checkpoint.Postponed {
+		pc.coordinator.Tell(a)
+		return
+	}
 	failpoint.Point("ack.received")
 	pc.account.Ack(a)
 	err := checkRejectedTotals(pc.cfg.Plan.Env.Dirty, pc.account.Counters())
@@ -206,8 +211,12 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 	if err := pc.account.CheckStrict(ctx); err != nil {
 		return "", err
 	}
-	if kind, err = pc.run(ctx); err != nil || kind != record.CompletedPoint {
+	if kind, err = pc.run(ctx); err != nil {
 		return kind, err
+	}
+	if kind != record.CompletedPoint {
+		pc.account.NoteStopped(ctx)
+		return kind, nil
 	}
 	pc.account.Drained()
 	gate := pause.From(ctx)

@@ -1,6 +1,7 @@
 package task
 
 import (
+	"cmp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -111,6 +112,18 @@ func (c *Counters) Map() map[string]int64 {
 				out[f.name+"#"+table] = n
 			}
 		}
+	}
+	return out
+}
+
+// ofTable returns all counters of one table under the keys of Map, without those of the parts.
+func (c *Counters) ofTable(table string) map[string]int64 {
+	c.mu.RLock()
+	t := cmp.Or(c.tables[table], &Counter{})
+	c.mu.RUnlock()
+	out := make(map[string]int64, counterFields)
+	for _, f := range t.fields() {
+		out[f.name+"#"+table] = f.value.Load()
 	}
 	return out
 }

@@ -21,12 +21,13 @@ type transformRows struct {
 // addTransformRows counts what the transforms have done with a batch that the sinks have got. Only the reader's
 // goroutine calls it.
 func (c *Subtask) addTransformRows(rows []transformRows) {
-	if len(rows) > 0 && c.transformCounts == nil {
-		c.transformCounts = map[string]int64{}
-	}
 	for _, r := range rows {
-		c.transformCounts[account.CountKey(account.FilteredRows, r.step)] += r.filtered
-		c.transformCounts[account.CountKey(account.RejectedRows, r.step)] += r.rejected
+		counts := map[string]int64{
+			account.CountKey(account.FilteredRows, r.step): r.filtered,
+			account.CountKey(account.RejectedRows, r.step): r.rejected,
+		}
+		c.transformCounts = account.AddCounts(c.transformCounts, counts)
+		c.uncertain.counts = account.AddCounts(c.uncertain.counts, counts)
 	}
 }
 
@@ -41,18 +42,27 @@ func (c *Subtask) readerAccount() checkpoint.Account {
 // account returns the runner's part in the answer to a barrier.
 func (r *sinkRunner) account() checkpoint.Account {
 	out := checkpoint.Account{Differences: r.differences.Take(), Counts: map[string]int64{}}
-	p := r.subtask.cfg.Pipeline
-	for name, t := range r.tables {
-		step := plan.Step{Vertex: p.SinkVertex(r.index), Table: name}
-		t.observed.AddTo(out.Counts, step, t.counter.Dirty.Load())
-		if len(p.Sinks) == 1 { // the counters are this sink's
-			continue
-		}
-		out.Counts[account.CountKey(account.WrittenRows, step)] = t.counter.Written.Load()
-		out.Counts[account.CountKey(account.RejectedRows, step)] = t.counter.Dirty.Load()
-		out.Counts[account.CountKey(account.DeletedRows, step)] = t.counter.writtenKinds.deletes.Load()
+	for _, t := range r.tables {
+		r.addCounts(out.Counts, t)
 	}
+	maps.Copy(out.Counts, r.uncertainCounts())
 	return out
+}
+
+// addCounts adds what checkpoint.Account has of one table to counts.
+func (r *sinkRunner) addCounts(counts map[string]int64, t *sinkTable) {
+	step := r.stepOf(t)
+	t.observed.AddTo(counts, step, t.counter.Dirty.Load())
+	if len(r.subtask.cfg.Pipeline.Sinks) == 1 { // the counters are this sink's
+		return
+	}
+	counts[account.CountKey(account.WrittenRows, step)] = t.counter.Written.Load()
+	counts[account.CountKey(account.RejectedRows, step)] = t.counter.Dirty.Load()
+	counts[account.CountKey(account.DeletedRows, step)] = t.counter.writtenKinds.deletes.Load()
+}
+
+func (r *sinkRunner) stepOf(t *sinkTable) plan.Step {
+	return plan.Step{Vertex: r.subtask.cfg.Pipeline.SinkVertex(r.index), Table: t.name}
 }
 
 // watchKeys makes the runners look for repeated keys in the targets that will not be counted.

@@ -61,6 +61,8 @@ type CoordinatorConfig struct {
 	// Revision is how the job has changed since its targets were written; nil: it has not.
 	Revision *revision.Revision
 
+	uncertainRows map[string]int64 // see account.Rewind
+
 	cutover *cutover.Attempt // nil unless the attempt is one
 	reopens bool             // an unfinished cutover may have added definitions to the targets
 }
@@ -133,6 +135,7 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 	m, err := checkpoint.ToResume(ctx, e.Jobs, e.Blobs, t.JobID, t.Pipeline, t.Log)
 	if m != nil {
 		t.Log.Info("restoring from checkpoint", "checkpoint", m.Checkpoint, "kind", m.Kind, "splits", m.Enumeration.Len())
+		cfg.uncertainRows = account.Rewind(m)
 	}
 	cfg.Manifest = m
 	if err != nil {

@@ -50,6 +50,7 @@ func (c *Subtask) abandonSplits() {
 	for _, id := range slices.Clone(c.order) {
 		end := c.splits[id].At
 		end.Done = true
+		c.advance(c.splits[id], end)
 		c.dropSplit(id)
 		c.cfg.Splits.Finished(id, end, c.passed.Load())
 	}

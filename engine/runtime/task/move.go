@@ -4,8 +4,7 @@ import (
 	"time"
 
 	"seikan/engine/foundation/secret"
-	"seikan/engine/plan"
-	"seikan/engine/plugin"
+	"seikan/engine/plugin/recovery"
 	"seikan/engine/runtime/checkpoint"
 )
 
@@ -29,17 +28,13 @@ type rebalanceRequest struct {
 	abandoned string // why
 }
 
-// resumesExactly reports whether a pipeline is endless, and neither loses nor repeats a row if it restarts from a checkpoint at
-// which its readers have stopped.
-func resumesExactly(source plugin.SourceTraits, env plan.Env) bool {
-	countsRowsOfAttempt := env.MaxRows > 0
-	return source.Unbounded && source.Stored && !source.Rereads && !countsRowsOfAttempt
-}
-
-// Movable reports whether a move would cost nothing but a pause: the pipeline resumes exactly, takes no snapshot, and is not
-// cutting over. It must not be called before Prepare has succeeded.
+// Movable reports whether a move would cost nothing but a pause: the pipeline is endless, continues exactly, takes no snapshot, and
+// is not cutting over. It must not be called before Prepare has succeeded.
 func (pc *PipelineCoordinator) Movable() bool {
-	return pc.resumesExactly && pc.cfg.cutover == nil && !pc.enumeration.reports.copying()
+	countsRowsOfAttempt := pc.cfg.Plan.Env.MaxRows > 0
+	facts := recovery.Facts{Exact: pc.traits.Stored && !pc.traits.Rereads && !countsRowsOfAttempt}
+	continues := recovery.Decide(recovery.Move, facts) == recovery.Continue
+	return pc.traits.Unbounded && continues && pc.cfg.cutover == nil && !pc.enumeration.reports.copying()
 }
 
 // Rebalance is a Move that is abandoned unless the pipeline is Movable and its checkpoint succeeds in time. The readers then

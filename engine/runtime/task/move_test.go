@@ -74,7 +74,7 @@ func TestOnlyAPipelineThatResumesExactlyIsMovable(t *testing.T) {
 		"no position": {source: plugin.SourceTraits{Unbounded: true}},
 		"rereads":     {source: plugin.SourceTraits{Unbounded: true, Stored: true, Rereads: true}},
 	} {
-		pc := &PipelineCoordinator{resumesExactly: resumesExactly(c.source, c.env), enumeration: &Enumeration{}}
+		pc := &PipelineCoordinator{traits: c.source, cfg: CoordinatorConfig{Plan: &plan.Plan{Env: c.env}}, enumeration: &Enumeration{}}
 		pc.cfg.cutover = c.cutover
 		pc.enumeration.reports.found(&plugin.TableReport{Tables: []plugin.TableStatus{{State: c.table}}})
 		if got := pc.Movable(); got != c.want {

@@ -65,6 +65,7 @@ func (c *Subtask) openReader(ctx context.Context) (err error) {
 	task.Transformed = len(p.Transforms) > 0
 	task.ExactlyOnce = p.ExactlyOnce()
 	task.SkipsByCount = p.SkipsByCount()
+	task.RoutesByCount = p.RoutesByCount()
 	task = task.WithTargets(p)
 	cannotFollow := func(r *sinkRunner) bool { return !r.followsSchemas() }
 	task.FixedColumns = p.Merges() != "" || slices.ContainsFunc(slices.Concat(c.runners...), cannotFollow)

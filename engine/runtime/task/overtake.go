@@ -113,6 +113,8 @@ func (c *Subtask) answerUntil(ctx context.Context, over <-chan struct{}) error {
 			return ctx.Err()
 		case <-over:
 			return nil
+		case <-c.postponed.reminderDue():
+			c.remind()
 		case b := <-c.nextBarrier():
 			if err := c.passBarrier(ctx, b); err != nil {
 				return err

@@ -115,7 +115,7 @@ func (c *Subtask) work(ctx, polling context.Context) (noWork bool, err error) {
 		return false, err
 	}
 	c.abandonSplits()
-	return false, nil
+	return false, c.passPostponed(ctx)
 }
 
 // wait blocks until there may be a split, a barrier or a completed checkpoint.
@@ -152,11 +152,11 @@ func (c *Subtask) startSplit(ctx context.Context, s plugin.Split) error {
 	if s.Action != "" {
 		return c.runAction(ctx, s)
 	}
-	at, found, err := c.resumePosition(ctx, s)
+	positions, err := c.resumePositions(ctx, s)
 	if err != nil {
 		return err
 	}
-	if found {
+	if at := positions[0]; at.After(s.At) {
 		if rows := at.Rows - s.At.Rows; rows > 0 { // an earlier attempt read these rows, and its counts are lost
 			table := s.Table // "" if the table has no name, or if an earlier version saved the split
 			if tables := c.cfg.Pipeline.Source.Tables; len(tables) == 1 {
@@ -174,7 +174,9 @@ func (c *Subtask) startSplit(ctx context.Context, s plugin.Split) error {
 		c.cfg.Splits.Finished(s.ID, s.At, c.passed.Load())
 		return nil
 	}
-	c.splits[s.ID] = &s
+	c.markCertain(s.Table)
+	c.splits[s.ID] = new(s)
+	s.Ahead = positions[1:]
 	c.order = append(c.order, s.ID)
 	if err := c.awaitGate(ctx); err != nil {
 		return err
@@ -195,6 +197,10 @@ func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
 		if c.stopped { // the final barrier overtook the batch, which a restart reads again
 			b.Release()
 			return nil
+		}
+		if err := c.announceRows(ctx); err != nil {
+			b.Release()
+			return err
 		}
 		c.meter.last = c.meter.now()
 		t := c.reading.Table(b.Schema.Table())
@@ -230,7 +236,7 @@ func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
 	if own == nil {
 		return advice.Errorf("%s: a batch of split %q, which this reader does not have", advice.Vertex(c.cfg.Pipeline.Source.Action), id)
 	}
-	own.At = to
+	c.advance(own, to)
 	c.withinPart = part
 	c.openSplits.Store(id, openSplit{own.Table, to.Rows})
 	c.noteTransaction(continues)

@@ -23,26 +23,42 @@ func (c *Subtask) sealPositions(ctx context.Context, b *record.Batch) (err error
 	return err
 }
 
-// resumePosition returns the position from which a split must be read so that every writer gets its missing rows. It is
-// never before s.At. found reports whether a ledger was asked.
-func (c *Subtask) resumePosition(ctx context.Context, s plugin.Split) (at record.Position, found bool, err error) {
-	for i, r := range slices.Concat(c.runners...) {
-		p, ok, err := r.resume(ctx, s)
+// resumePositions returns the distinct positions up to which the writers have a split, in ascending order. The split must be read
+// from the first, which is never before s.At.
+func (c *Subtask) resumePositions(ctx context.Context, s plugin.Split) (all []record.Position, err error) {
+	for _, r := range slices.Concat(c.runners...) {
+		positions, err := r.resume(ctx, s)
 		if err != nil {
-			return at, false, err
+			return nil, err
 		}
-		if p.Token, err = c.cfg.StateBlobs.Sealer.Open(ctx, p.Token); err != nil {
-			return at, false, advice.Errorf("%s: read the position of split %s in the ledger: %w", advice.Vertex(r.node.Action), s.ID, err)
+		if len(positions) == 0 {
+			all = append(all, s.At)
 		}
-		found = found || ok
-		if !ok || !p.After(s.At) { // the token of the checkpoint may be newer
-			p = s.At
-		}
-		if i == 0 || at.After(p) {
-			at = p
+		for _, p := range positions {
+			if p.Token, err = c.cfg.StateBlobs.Sealer.Open(ctx, p.Token); err != nil {
+				return nil, advice.Errorf("%s: read the position of split %s in the ledger: %w", advice.Vertex(r.node.Action), s.ID, err)
+			}
+			if !p.After(s.At) { // the token of the checkpoint may be newer
+				p = s.At
+			}
+			all = append(all, p)
 		}
 	}
-	return at, found, nil
+	if len(all) == 0 { // a sample has no sinks
+		return []record.Position{s.At}, nil
+	}
+	slices.SortStableFunc(all, comparePositions)
+	return slices.CompactFunc(all, func(a, b record.Position) bool { return a.Rows == b.Rows }), nil
+}
+
+func comparePositions(a, b record.Position) int {
+	switch {
+	case a.After(b):
+		return 1
+	case b.After(a):
+		return -1
+	}
+	return 0
 }
 
 // resume asks the writers that keep positions how much of a split they hold. It runs on the runner's goroutine, behind
@@ -50,49 +66,48 @@ func (c *Subtask) resumePosition(ctx context.Context, s plugin.Split) (at record
 //
 // In a job's first attempt they hold nothing, and the reader does not wait for the answer: the queue would run empty before
 // each split, and the target would be idle until the source has its first rows.
-func (r *sinkRunner) resume(ctx context.Context, s plugin.Split) (at record.Position, found bool, err error) {
+func (r *sinkRunner) resume(ctx context.Context, s plugin.Split) ([]record.Position, error) {
 	if !r.hasLedger() {
-		return record.Position{}, false, nil
+		return nil, nil
 	}
 	if r.subtask.cfg.Task.Attempt == 1 {
 		ask := func(ctx context.Context) error {
-			_, _, err := r.askLedgers(ctx, s)
+			_, err := r.askLedgers(ctx, s)
 			return err
 		}
-		return record.Position{}, false, r.queue.send(ctx, item{call: ask})
+		return nil, r.queue.send(ctx, item{call: ask})
 	}
 	var answer struct {
-		at    record.Position
-		found bool
-		err   error
+		positions []record.Position
+		err       error
 	}
-	err = r.queue.call(ctx, func(ctx context.Context) { answer.at, answer.found, answer.err = r.askLedgers(ctx, s) })
+	err := r.queue.call(ctx, func(ctx context.Context) { answer.positions, answer.err = r.askLedgers(ctx, s) })
 	if err != nil { // the writer may still be busy with it
-		return record.Position{}, false, err
+		return nil, err
 	}
-	return answer.at, answer.found, answer.err
+	return answer.positions, answer.err
 }
 
-// askLedgers returns the smallest position of a split in the targets. Rows beyond the split's checkpoint are counted as
+// askLedgers returns the positions of a split in the targets. Rows beyond the split's checkpoint are counted as
 // written: an earlier attempt wrote them, and its counts are lost. No earlier barrier counts these rows.
-func (r *sinkRunner) askLedgers(ctx context.Context, s plugin.Split) (at record.Position, found bool, err error) {
+func (r *sinkRunner) askLedgers(ctx context.Context, s plugin.Split) (positions []record.Position, err error) {
 	if err := r.gate.enter(ctx, record.Event{}); err != nil {
-		return at, false, err
+		return nil, err
 	}
 	groups, table := r.groups, plugin.AllTables
-	// A table that gets no rows of the split has no position. Asking it would make the others skip their rows by number, which
-	// loses rows if the source has changed.
+	// A table that gets no rows of the split has no position. Asking it would have the whole split read again.
 	target, isOnly := r.subtask.cfg.Pipeline.OnlyTarget(r.node, s.Table)
 	if t := r.tables[target]; t != nil && s.Table != "" && isOnly {
 		groups, table = []*groupWriter{t.group}, t.index
 	}
 	for _, g := range groups {
 		if g.Resumer == nil {
+			positions = append(positions, record.Position{})
 			continue
 		}
 		p, known, err := g.Resumer.Resume(ctx, table, s.ID)
 		if err != nil {
-			return at, false, r.subtask.located(r.wrap(g, err), r.subtask.sinkVertex(r.index))
+			return nil, r.subtask.located(r.wrap(g, err), r.subtask.sinkVertex(r.index))
 		}
 		if !known {
 			p = record.Position{}
@@ -102,12 +117,14 @@ func (r *sinkRunner) askLedgers(ctx context.Context, s plugin.Split) (at record.
 			atCheckpoint := s.Held[writerKey(r.index, t.name, r.replica)]
 			t.counter.Written.Add(max(0, held-atCheckpoint))
 		}
-		if !found || at.After(p) {
-			at = p
+		positions = append(positions, p)
+		for _, ofTable := range g.Resumer.TablePositions(s.ID) {
+			if ofTable.After(p) {
+				positions = append(positions, ofTable)
+			}
 		}
-		found = true
 	}
-	return at, found, nil
+	return positions, nil
 }
 
 // writerKey identifies a writer in plugin.Split.Held without its subtask, because splits move between subtasks.

@@ -39,6 +39,8 @@ type sinkRunner struct {
 	batchKeys account.BatchKeys   // reused for each batch
 	adjusting plugin.Task         // for the adjusters, whose rejected rows no writer has taken
 
+	certain map[*sinkTable]map[string]int64 // see markCertain
+
 	differences report.Set // that the writers have found since the last barrier
 	unprepared  bool       // the writers have got more than positions since the last barrier
 }
@@ -124,6 +126,9 @@ func (r *sinkRunner) find(name string) *sinkTable {
 // write gives a batch to the writer of its table, and counts its rows.
 func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 	r.meter.rows.in.Add(int64(b.Rows()))
+	if !b.To.Uncertain && !b.IsPart() {
+		clear(r.certain)
+	}
 	if b.Schema == nil || b.Data == nil { // no rows, only a new position, which every writer needs
 		for _, g := range r.groups {
 			if err := g.Writer.Write(ctx, plugin.AllTables, b); err != nil {
@@ -141,6 +146,9 @@ func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 	if b.Rows() > 0 {
 		r.queue.backlog.take()
 		r.meter.rows.bytesIn.Add(b.Bytes)
+	}
+	if b.To.Uncertain || b.IsPart() {
+		r.markCertain(t)
 	}
 	t.observed.Observe(&r.subtask.cfg.Task, &r.node.Tables[t.position], b, &r.batchKeys)
 	if t.adjuster == nil {

@@ -88,6 +88,10 @@ type Subtask struct {
 	differences     report.Set       // that the reader and the transforms have found since the last barrier
 	transformCounts map[string]int64 // see checkpoint.Account
 
+	postponed postponedBarrier
+	uncertain uncertainReads
+	announced bool // see announceRows
+
 	positions *savedPositions // nil if the reader does not want to know
 	marked    readerMark      // at the newest barrier
 

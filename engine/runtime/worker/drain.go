@@ -17,11 +17,7 @@ func (w *Worker) Drain(ctx context.Context, grace time.Duration) error {
 	defer cancel(nil)
 	w.mu.Lock()
 	running := w.busy()
-	if !w.draining { // else this call waits for the same end as the earlier one
-		w.draining = true
-		w.resumed = make(chan struct{})
-		w.idle = reportWaiter{heard: make(chan struct{})}
-	}
+	w.beginDrain()
 	heard := w.idle.heard
 	resumed := w.resumed
 	w.mu.Unlock()
@@ -45,6 +41,47 @@ func (w *Worker) Drain(ctx context.Context, grace time.Duration) error {
 	}
 	w.stopAll("the node is draining")
 	return w.awaitHeard(ctx, heard)
+}
+
+// beginDrain has no effect during a drain, so that all callers wait for the same end; w.mu is held.
+func (w *Worker) beginDrain() {
+	if !w.draining {
+		w.draining = true
+		w.resumed = make(chan struct{})
+		w.idle = reportWaiter{heard: make(chan struct{})}
+	}
+}
+
+// CompleteSplits begins a drain that has no time limit for the jobs whose move would repeat rows. It returns their IDs, and a function
+// that waits until their tasks have ended. The function returns false if the node accepts tasks again.
+func (w *Worker) CompleteSplits() (jobs []string, wait func() bool) {
+	defer w.reportSoon()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.beginDrain()
+	resumed := w.resumed
+	var tasks []*runningTask
+	for _, t := range w.tasks {
+		if t.moveWaits.Load() && !t.Ended() {
+			tasks = append(tasks, t)
+			jobs = append(jobs, t.spec.JobID)
+		}
+	}
+	slices.Sort(jobs)
+	return slices.Compact(jobs), func() bool {
+		for _, t := range tasks {
+			select {
+			case <-t.ended:
+			case <-resumed:
+			}
+		}
+		select {
+		case <-resumed:
+			return false
+		default:
+			return true
+		}
+	}
 }
 
 // awaitHeard waits until the master has received a report, or the lease has expired.

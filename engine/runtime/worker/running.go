@@ -28,7 +28,8 @@ type runningTask struct {
 	cutover   state.Cutover // the newest one when a coordinator or a subtask began
 	requests  announcements
 	streaming atomic.Bool
-	idleness  idleness // guarded by Worker.mu
+	moveWaits atomic.Bool // see plan.Pipeline.MoveWaits
+	idleness  idleness    // guarded by Worker.mu
 
 	// The lease uses these without taking mu, since a task checks the lease while it holds its own locks.
 	gate       *pause.Gate
@@ -156,6 +157,7 @@ func (r *runningTask) runPipeline(ctx context.Context, shared *sharedPlan) (kind
 		return "", err
 	}
 	r.streaming.Store(shared.plan.Env.Streaming)
+	r.moveWaits.Store(shared.plan.Pipelines[r.spec.Pipeline-1].MoveWaits())
 	if r.spec.Role == rpc.Coordinator {
 		kind, err = r.runCoordinator(ctx, shared)
 	} else {

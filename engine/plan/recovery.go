@@ -1,0 +1,108 @@
+package plan
+
+import (
+	"context"
+	"slices"
+
+	"seikan/engine/foundation/release"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/recovery"
+)
+
+// This file gathers the facts of a pipeline for recovery.Decide.
+
+// targetFacts returns what a target does with rows that are read again.
+func (p *Pipeline) targetFacts(at Target) recovery.Facts {
+	s := p.Sinks[at.Sink]
+	reporter := s.Tables[at.Table].GuaranteeReporter
+	stages := s.Guarantee == plugin.TwoPhaseCommit
+	return recovery.Facts{
+		Upserts:   s.Overwrites || s.Factory.StoresNothing || (reporter != nil && reporter.Overwrites()),
+		HoldsBack: stages,
+		Published: !stages,
+	}
+}
+
+// Postponement says which barriers wait while a reader is at an uncertain record.Position.
+type Postponement struct {
+	All   bool // a checkpoint would publish a part of the split
+	Final bool // a target has a part of the split, so the readers must not stop
+}
+
+// Postponement returns the Postponement for the rows of a source table.
+func (p *Pipeline) Postponement(table string) Postponement { return p.postponements[table] }
+
+// MoveWaits reports whether a drain must let the readers complete their splits, however long that takes.
+func (p *Pipeline) MoveWaits() bool { return p.moveWaits }
+
+// planPostponements sets the results of Postponement and MoveWaits.
+func (b *builder) planPostponements(p *Pipeline) {
+	traits := p.Source.Source.Traits()
+	if traits.Replayable || p.Source.ChangeSource != nil || !b.common.Has(release.WholeSplits) {
+		return
+	}
+	p.postponements = map[string]Postponement{}
+	for _, table := range p.Source.Tables {
+		postponed := p.postponementOf(b.ctx, table.Table())
+		p.postponements[table.Table()] = postponed
+		p.moveWaits = p.moveWaits || (postponed.Final && !traits.Unbounded)
+	}
+}
+
+func (p *Pipeline) postponementOf(ctx context.Context, table string) (out Postponement) {
+	for _, at := range p.Targets(table) {
+		facts := p.targetFacts(at)
+		facts.Bounded = true
+		switch recovery.Decide(recovery.Move, facts) {
+		case recovery.HoldBack:
+			out.All = true
+		case recovery.Wait:
+			out.Final = true
+			// A replacement holds its rows back until its first checkpoint.
+			replacer := p.Sinks[at.Sink].Tables[at.Table].DataReplacer
+			out.All = out.All || (replacer != nil && len(replacer.Replaces(ctx)) > 0)
+		}
+	}
+	return out
+}
+
+// Interruption is how the reading of a source table has ended.
+type Interruption struct {
+	// Unplanned indicates that the sinks may have got rows after the restored checkpoint.
+	Unplanned bool
+	// Uncertain indicates that this checkpoint has rows beyond its positions.
+	Uncertain bool
+}
+
+// Repeating returns the targets of a source table that may get rows twice after an interruption. source has the traits of the
+// pipeline's source.
+func (p *Pipeline) Repeating(source plugin.SourceTraits, table string, i Interruption) []Target {
+	return slices.DeleteFunc(slices.Clone(p.Targets(table)), func(at Target) bool {
+		facts := p.targetFacts(at)
+		hasLedger := p.Sinks[at.Sink].Guarantee == plugin.Ledger && source.Replayable
+		// A queue delivers the rows of a checkpoint again if their acknowledgement is lost.
+		aheadOfPosition := (facts.Published && !hasLedger) || source.Consumes
+		facts.Published = i.Uncertain || (i.Unplanned && aheadOfPosition)
+		facts.Exact = !facts.Published
+		return recovery.Decide(recovery.Restart, facts) != recovery.Repeat
+	})
+}
+
+// MayRepeat reports whether an unplanned interruption can repeat rows in a target.
+func (p *Pipeline) MayRepeat() bool {
+	traits := p.Source.Source.Traits()
+	for _, table := range p.Source.Tables {
+		if len(p.Repeating(traits, table.Table(), Interruption{Unplanned: true})) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// RoutesByCount is plugin.Task.RoutesByCount.
+func (p *Pipeline) RoutesByCount() bool {
+	hasNoKey := func(t SinkTable) bool { return t.Schema.PrimaryKey == nil }
+	return slices.ContainsFunc(p.Sinks, func(s *SinkNode) bool {
+		return s.Guarantee == plugin.Ledger && s.Replicas > 1 && slices.ContainsFunc(s.Tables, hasNoKey)
+	})
+}

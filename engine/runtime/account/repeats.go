@@ -1,0 +1,155 @@
+package account
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/report"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/runtime/checkpoint"
+)
+
+// This file accounts for the rows that an attempt reads again. (Invariant 15)
+
+// uncertainPrefix precedes the key of a counter or a count. Under that key, checkpoint.Account has the part of the number that
+// follows the checkpoint's positions.
+const uncertainPrefix = "uncertain:"
+
+// Uncertain returns the entries of checkpoint.Account for counters and counts that follow the last certain position.
+func Uncertain(counts map[string]int64) map[string]int64 {
+	out := map[string]int64{}
+	for key, n := range counts {
+		if n != 0 {
+			out[uncertainPrefix+key] = n
+		}
+	}
+	return out
+}
+
+// Rewind removes the rows that follow the positions of a manifest from its counts, and returns their number by source table.
+func Rewind(m *checkpoint.Manifest) (rows map[string]int64) {
+	rows = map[string]int64{}
+	for entry, n := range m.Account.Counts {
+		key, isUncertain := strings.CutPrefix(entry, uncertainPrefix)
+		if !isUncertain {
+			continue
+		}
+		delete(m.Account.Counts, entry)
+		if _, isCounter := m.Counters[key]; isCounter {
+			m.Counters[key] -= n
+		} else {
+			m.Account.Counts[key] -= n
+		}
+		if table, ok := strings.CutPrefix(key, "SourceReceivedCount#"); ok {
+			rows[table] = n
+		}
+	}
+	return rows
+}
+
+// writingNote returns the key of a note that is set from a pipeline's first row until its readers stop at a checkpoint.
+func writingNote(pipeline int) string { return fmt.Sprint("writing pipeline ", pipeline) }
+
+// NoteWriting must precede the first row that a subtask gives its sinks, because an attempt that is killed cannot say afterwards
+// whether it has written any.
+func NoteWriting(ctx context.Context, p *plan.Pipeline, task plugin.Task) error {
+	if task.Notes == nil || !p.MayRepeat() {
+		return nil
+	}
+	return task.Notes.Set(ctx, writingNote(p.ID), task.RunID)
+}
+
+// NoteStopped records that the sinks have got no rows after the newest checkpoint.
+func (a *Account) NoteStopped(ctx context.Context) {
+	notes := a.coordinator.Task("").Notes
+	if notes == nil || !a.cfg.Pipeline.MayRepeat() {
+		return
+	}
+	if err := notes.Set(ctx, writingNote(a.cfg.Pipeline.ID), ""); err != nil {
+		a.cfg.Log.Warn("cannot record the orderly stop; the next attempt will report that rows may be repeated", "error", err)
+	}
+}
+
+// wasWriting reports whether an earlier attempt may have written rows after the restored checkpoint.
+func (a *Account) wasWriting(ctx context.Context) (bool, error) {
+	task := a.coordinator.Task("")
+	hasEnded := a.cfg.Manifest.Kind == record.CompletedPoint
+	if task.Attempt <= 1 || hasEnded || task.Notes == nil || !a.cfg.Pipeline.MayRepeat() {
+		return false, nil
+	}
+	run, err := task.Notes.Get(ctx, writingNote(a.cfg.Pipeline.ID))
+	return run != "", err
+}
+
+// FindRepeats reports the targets that may get rows twice in this attempt. left is what the restored checkpoint has left to read,
+// and uncertain is the result of Rewind.
+func (a *Account) FindRepeats(ctx context.Context, left checkpoint.Enumeration, uncertain map[string]int64) error {
+	wasWriting, err := a.wasWriting(ctx)
+	if err != nil {
+		return err
+	}
+	p := a.cfg.Pipeline
+	traits := p.Source.Source.Traits()
+	unfinished := map[string]bool{}
+	restarted := map[string]bool{} // tables with an uncertain position, which releases before 0.5.0 stored
+	for _, s := range left.Splits {
+		unfinished[s.Table] = true
+		if s.At.Rows > 0 && len(s.At.Token) == 0 && !s.At.Done && !traits.Replayable && !traits.Unbounded {
+			restarted[s.Table] = true
+			a.countsTwice = true
+		}
+	}
+	for _, table := range p.Source.Tables {
+		if p.Source.ChangeSource != nil && table.PrimaryKey == nil { // the source reloads such a table, or reports it
+			continue
+		}
+		name := table.Table()
+		hasRowsLeft := !left.Done || unfinished[name] || unfinished[""]
+		interruption := plan.Interruption{Unplanned: wasWriting && hasRowsLeft, Uncertain: uncertain[name] > 0 || restarted[name]}
+		if interruption == (plan.Interruption{}) {
+			continue
+		}
+		for _, at := range p.Repeating(traits, name, interruption) {
+			a.found.Report(a.cfg.Log, rowsRepeated(p, at))
+		}
+	}
+	return nil
+}
+
+var repeatedRemedy = advice.Define("remove the repeated rows from the target, or %s; a target that is written by key repeats none", runAgain)
+
+func rowsRepeated(p *plan.Pipeline, at plan.Target) report.Difference {
+	s := p.Sinks[at.Sink]
+	d := report.Difference{Code: report.RowsRepeated, Table: s.Tables[at.Table].Table, Remedy: repeatedRemedy}
+	return d.Because("the run was interrupted and reads some rows again, so %s may write them twice", advice.Vertex(s.Action))
+}
+
+// withoutDisproved removes the repeats in targets whose count has shown that there are none.
+func (a *Account) withoutDisproved(differences []report.Difference) []report.Difference {
+	if !slices.ContainsFunc(differences, isRepeat) || a.countsTwice {
+		return differences
+	}
+	var disproved report.Set
+	for at, table := range a.compared.Load().tables {
+		if table.Comparison == report.CountsMatch {
+			disproved.Add(rowsRepeated(a.cfg.Pipeline, at))
+		}
+	}
+	return slices.DeleteFunc(differences, disproved.Has)
+}
+
+// withoutPendingRepeats removes the repeats that do not fail a strict job yet: it continues to its end, where a count may disprove
+// them.
+func (a *Account) withoutPendingRepeats(differences []report.Difference) []report.Difference {
+	if a.drained.Load() && !a.cfg.Plan.Env.Streaming {
+		return differences
+	}
+	return slices.DeleteFunc(differences, isRepeat)
+}
+
+func isRepeat(d report.Difference) bool { return d.Code == report.RowsRepeated }

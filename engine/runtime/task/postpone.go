@@ -1,0 +1,70 @@
+package task
+
+import (
+	"context"
+	"time"
+
+	"seikan/engine/plan"
+	"seikan/engine/record"
+	"seikan/engine/runtime/checkpoint"
+)
+
+// remindEvery is how often the coordinator hears that a barrier is still postponed. A subtask that hangs is silent, so its
+// checkpoint times out like any other.
+const remindEvery = 200 * time.Millisecond
+
+// postponedBarrier keeps a barrier waiting while the reader is at an uncertain position. (Invariant 15)
+type postponedBarrier struct {
+	rule     plan.Postponement // zero at a certain position
+	barrier  *record.Barrier   // nil unless one waits
+	reminded time.Time
+}
+
+// postpone reports whether a barrier must wait, and keeps it in place of an earlier one.
+func (c *Subtask) postpone(b record.Barrier) bool {
+	p := &c.postponed
+	stopsReader := b.Kind.Final() || b.Hold
+	isNew := b.Kind != checkpoint.Probe && b.Checkpoint > c.passed.Load()
+	mustWait := p.rule.All || (p.rule.Final && stopsReader)
+	if !isNew || !mustWait || c.stopped {
+		return false
+	}
+	if !c.traits.Unbounded {
+		c.cfg.Task.Log.Info("checkpoint waits for the end of a split, because the source cannot resume within it",
+			"checkpoint", b.Checkpoint, "split", c.order[0])
+	}
+	p.barrier = &b
+	p.reminded = time.Time{}
+	c.remind()
+	return true
+}
+
+// remind tells the coordinator that a barrier is postponed, unless it has heard so recently.
+func (c *Subtask) remind() {
+	p := &c.postponed
+	if p.barrier == nil || time.Since(p.reminded) < remindEvery {
+		return
+	}
+	p.reminded = time.Now()
+	c.cfg.Ack(checkpoint.Ack{Checkpoint: p.barrier.Checkpoint, Subtask: c.cfg.Task.Subtask, Change: checkpoint.Postponed})
+}
+
+// reminderDue returns a channel that receives when it is time to remind, or nil.
+func (p *postponedBarrier) reminderDue() <-chan time.Time {
+	if p.barrier == nil {
+		return nil
+	}
+	return time.After(remindEvery)
+}
+
+// passPostponed passes a postponed barrier once the reader has reached a certain position.
+func (c *Subtask) passPostponed(ctx context.Context) error {
+	p := &c.postponed
+	if p.barrier == nil || p.rule != (plan.Postponement{}) {
+		c.remind()
+		return nil
+	}
+	b := *p.barrier
+	p.barrier = nil
+	return c.passBarrier(ctx, b)
+}
