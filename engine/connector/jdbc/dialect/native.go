@@ -88,6 +88,9 @@ type Server interface {
 	// ConnectionLimit returns a query for the lowest limit of connections that applies to the session's user.
 	ConnectionLimit() string
 
+	// Activity finds the open transactions of other sessions. conn must have none. A missing privilege is no error.
+	Activity(ctx context.Context, conn *sql.Conn) (Activity, error)
+
 	// Survey reads statistics and privileges, never rows.
 	Survey(ctx context.Context, conn *sql.Conn) (Survey, error)
 

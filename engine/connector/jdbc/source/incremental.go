@@ -31,6 +31,9 @@ type window struct {
 	nulls      bool         // the column has only nulls, and their rows are read
 	low, high  *storedValue // low is nil for the first run, and high if there is nothing to read
 	rereadsLow bool         // rows with the value low are read again
+
+	newest driver.Value // the greatest value above low, or nil
+	next   driver.Value // the cursor to claim: newest, unless holdCursors has lowered it
 }
 
 // CanBeCursor reports whether incremental_column accepts a column of a type.
@@ -55,6 +58,7 @@ func (t *table) incrementalOn(block *option.Values, name string) error {
 		return block.Problem("incremental_column", "a time, a date or a number that only increases", "column %q is a %s", name, c.Type)
 	}
 	t.overlap = block.Int("incremental_overlap")
+	t.overlapGiven = block.Given("incremental_overlap")
 	if t.overlap > 0 && c.Type.Kind == record.String {
 		return block.Problem("incremental_overlap", "remove it, or name a column with times or numbers", "column %q is a string", name)
 	}
@@ -116,6 +120,9 @@ func (e *enumerator) findNew(ctx context.Context, resumed bool) error {
 	}
 	for t, w := range e.windows {
 		if err := w.open(known, claims); err != nil {
+			return err
+		}
+		if err := e.readPastCursor(ctx, t, w, resumed); err != nil {
 			return err
 		}
 		if !resumed {
@@ -188,15 +195,15 @@ var unknownDatabase = advice.Define("an earlier version did not record which dat
 
 // claim reserves the rows that are new, and returns the items that no other run has reserved.
 func (e *enumerator) claim(ctx context.Context, known func(string) (string, bool), log *slog.Logger) (map[string]string, error) {
+	if err := e.findCursors(ctx, known, log); err != nil {
+		return nil, err
+	}
 	fresh, address := map[string]string{}, e.source.address()
 	var adopted, unknown []string
 	for _, t := range e.source.tables {
 		w := e.windows[t]
 		if w == nil {
 			continue
-		}
-		if err := w.open(known, nil); err != nil {
-			return nil, err
 		}
 		if err := e.reportNulls(ctx, t, w); err != nil {
 			return nil, err
@@ -243,6 +250,23 @@ func (e *enumerator) claim(ctx context.Context, known func(string) (string, bool
 	return e.task.History.Claim(ctx, fresh)
 }
 
+// findCursors determines how far the cursor of each window advances.
+func (e *enumerator) findCursors(ctx context.Context, known func(string) (string, bool), log *slog.Logger) (err error) {
+	for t, w := range e.windows {
+		if err := w.open(known, nil); err != nil {
+			return err
+		}
+		if w.newest, err = e.greatest(ctx, t, w.low); err != nil {
+			return err
+		}
+		if text, ok := w.newest.([]byte); ok { // a driver may reuse its buffer
+			w.newest = slices.Clone(text)
+		}
+		w.next = w.newest
+	}
+	return e.holdCursors(ctx, log)
+}
+
 // reportNulls reports the rows that a run after the first does not read, because their incremental column is null.
 func (e *enumerator) reportNulls(ctx context.Context, t *table, w *window) error {
 	if w.first || !t.nullable {
@@ -266,12 +290,9 @@ func (e *enumerator) reportNulls(ctx context.Context, t *table, w *window) error
 
 // newItem returns the item that stands for the new rows of a table. key is "" if there are none.
 func (e *enumerator) newItem(ctx context.Context, t *table, w *window) (key, value string, err error) {
-	greatest, err := e.greatest(ctx, t, w.low)
 	switch {
-	case err != nil:
-		return "", "", err
-	case greatest != nil:
-		text, err := json.Marshal(storedValue{greatest})
+	case w.next != nil:
+		text, err := json.Marshal(storedValue{w.next})
 		return w.key, string(text), err
 	case !w.first || !t.nullable:
 		return "", "", nil
@@ -306,6 +327,9 @@ func (w *window) plan(ctx context.Context, p *planner) ([]bounds, int64, error) 
 	}
 	p.until = w.high
 	all, rows, err := p.plan(ctx)
+	if p.table.column.typ.Kind != record.String {
+		all = endingAt(all, w.high)
+	}
 	return slices.DeleteFunc(all, func(b bounds) bool { return b.Null && !w.first }), rows, err
 }
 
@@ -363,12 +387,10 @@ func lowered(v driver.Value, by int64) (driver.Value, error) {
 	case []byte:
 		v = string(x)
 	}
-	text := fmt.Sprint(v)
-	for _, layout := range timeLayouts {
-		if at, err := time.Parse(layout, text); err == nil {
-			return at.Add(-time.Duration(by) * time.Second).Format(layout), nil
-		}
+	if c, ok := parseCursorTime(v); ok {
+		return c.at.Add(-time.Duration(by) * time.Second).Format(c.layout), nil
 	}
+	text := fmt.Sprint(v)
 	if n, ok := new(big.Rat).SetString(text); ok {
 		_, fraction, _ := strings.Cut(text, ".")
 		return n.Sub(n, big.NewRat(by, 1)).FloatString(len(fraction)), nil

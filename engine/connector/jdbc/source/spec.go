@@ -18,7 +18,7 @@ var tableOptions = []option.Option{
 	{Key: "primary_keys", Since: "0.3.0", Defines: change.Key, Group: option.Table, Type: option.List, Example: "[id, name]",
 		Doc: "Columns that identify a row in the target, in place of the primary key."},
 	{Key: "incremental_column", Group: option.Reading, Main: true, Doc: "Column that grows with each new or changed row, such as an ID or the time of the last change. Each run reads only the rows above the greatest value that earlier runs of the same job delivered. Runs belong to the same job if `job.name` is the same or, without one, the job file. `seikan jobs forget NAME` starts over."},
-	{Key: "incremental_overlap", Group: option.Reading, Type: option.Long, Min: 0, Max: 1 << 40, Default: int64(0), Doc: "How far below that value to read again, for rows that were committed late: in seconds for times and dates, otherwise as a number. The target needs a key, so that rows are replaced and not added."},
+	{Key: "incremental_overlap", Group: option.Reading, Type: option.Long, Min: 0, Max: 1 << 40, Default: int64(0), Doc: "How far below that value to read again, for rows that were committed late: in seconds for times and dates, otherwise as a number. The target needs a key, so that rows are replaced and not added. Unless it is set, such a target overlaps times by 600 seconds where the server hides its open transactions."},
 }
 
 // Spec returns the options of the source.

@@ -66,8 +66,9 @@ type table struct {
 	times    dialect.IntegerTimes // nil unless the dialect is an IntegerTimer
 	sinkKeys []string             // see source.UsedAsKey
 
-	onlyNew bool  // column is incremental_column
-	overlap int64 // incremental_overlap
+	onlyNew      bool  // column is incremental_column
+	overlap      int64 // incremental_overlap
+	overlapGiven bool  // the job sets it, if only to 0
 }
 
 // splittable reports whether a column of type t can be split into ranges.
