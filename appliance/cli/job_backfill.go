@@ -41,6 +41,12 @@ func backfillCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comma
 			var details savedjob.Details
 			err = ask(ctx, t, *p, api.MethodSavedShow, savedjob.Ref{Name: name}, &details)
 			j = details.Job
+			for _, missed := range details.MissedPeriods {
+				printNotes(t, fmt.Sprintf("%s period: -i 'run_period_start=%s' -i 'run_period_end=%s'", missed.Status, missed.Start, missed.End))
+			}
+			if j.Backfill == nil && len(details.MissedPeriods) > 0 && *output != "json" {
+				return nil
+			}
 		}
 		if err != nil {
 			return err
@@ -48,7 +54,8 @@ func backfillCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comma
 		return printBackfill(t, j, *output)
 	})
 	c.Long = fmt.Sprintf("Backfill starts one run for each scheduled start from --from to --to, or for each day if the job has no schedule.\n"+
-		"The runs, at most %d, take place one at a time, and a failed one stops the backfill. Without flags, it shows the progress.",
+		"The runs, at most %d, take place one at a time, and a failed one stops the backfill. Without flags, it shows the progress\n"+
+		"and the periods that were skipped or have failed.",
 		schedule.MaxBackfill)
 	c.Example = "  seikan job backfill sales --from 2026-01-01 --to 2026-01-31 --dry-run\n  seikan job backfill sales"
 	f := c.Flags()

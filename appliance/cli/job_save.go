@@ -74,7 +74,7 @@ func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 
 // loadToSave checks a job file with the date of a start, and returns it with references to that date. Its error has been printed.
 func (t *terminal) loadToSave(path string, variables []string, start time.Time) (*job.File, error) {
-	file, err := t.loadFile(path, append(startVariables(start), variables...), false)
+	file, err := t.loadFile(path, append(startVariables(start, state.Period{}), variables...), false)
 	if err == nil {
 		err = plan.Check(file)
 	}

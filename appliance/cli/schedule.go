@@ -34,7 +34,8 @@ func scheduleCommand(t *terminal) *cobra.Command {
 			"whose master starts it. TIMES is in quotes: minute, hour, day of the month, month and day of\n" +
 			"the week, as in crontab(5). Scheduling the job again changes its times and everything else.\n\n" +
 			"A start that was missed because the machine was off happens once, later. A start is skipped while the job is still running.\n" +
-			"Each start sets the variables run_date (2024-01-31) and run_time (02:00:00), which are those of the planned start.\n\n" +
+			"Each start sets the variables run_date (2024-01-31) and run_time (02:00:00), which are those of the planned start.\n" +
+			"run_period_start and run_period_end (2024-01-31 02:00:00+01:00) are the previous planned start and this one.\n\n" +
 			"With --on-failure, the first failure is reported, and the first success after it. A URL receives JSON by POST, which chat\n" +
 			"programs such as Slack and Mattermost show. Anything else is a shell command, which reads the message as its input.\n\n" +
 			"Without arguments, it lists the scheduled jobs. seikan jobs run starts one now, and seikan jobs pause and seikan jobs unpause\n" +
@@ -185,7 +186,7 @@ var inherited = []string{"PATH", "HOME", "LANG", "SEATUNNEL_HOME"}
 
 // check loads the job file as the timer will, and returns the name under which the job is scheduled.
 func (s scheduledRun) check(t *terminal, start time.Time) (string, error) {
-	vars, warnings := job.ParseVariables(append(startVariables(start), s.Variables...))
+	vars, warnings := job.ParseVariables(append(startVariables(start, state.Period{}), s.Variables...))
 	if err := warnings.Err(); err != nil {
 		return "", err
 	}
@@ -238,7 +239,8 @@ func (s scheduledRun) check(t *terminal, start time.Time) (string, error) {
 	if submit.Unnamed(name) {
 		return s.File, nil
 	}
-	for _, v := range startVariables(start) { // a name with the date is that of the same job every night
+	// A name with the date is that of the same job every night. The period goes first, because it contains a date.
+	for _, v := range slices.Backward(startVariables(start, state.Period{})) {
 		key, value, _ := strings.Cut(v, "=")
 		name = strings.ReplaceAll(name, value, "{"+key+"}")
 	}
@@ -246,8 +248,12 @@ func (s scheduledRun) check(t *terminal, start time.Time) (string, error) {
 }
 
 // startVariables are the variables that each start sets.
-func startVariables(start time.Time) []string {
-	return []string{job.RunDate + "=" + start.Format(time.DateOnly), job.RunTime + "=" + start.Format(time.TimeOnly)}
+func startVariables(start time.Time, period state.Period) (out []string) {
+	values := schedule.Variables(start, period)
+	for _, name := range job.StartVariables {
+		out = append(out, name+"="+values[name])
+	}
+	return out
 }
 
 func startText(at time.Time) string { return at.Format("Mon 2006-01-02 15:04 MST") }

@@ -142,7 +142,7 @@ func (r scheduledRun) run(ctx context.Context, t *terminal, s state.SavedJob, ti
 			}
 		}
 		request := runRequest{file: r.File, name: r.Name, id: s.JobID, scheduled: true, restore: restoreLast}
-		request.variables = append(startVariables(start), r.Variables...)
+		request.variables = append(startVariables(start, schedule.PeriodOf(s)), r.Variables...)
 		code = runJob(ctx, t, request, &fileRun{restart: !schedule.Resumes(s, true), begun: begun})
 		if code != exitOK || id == s.JobID {
 			return code, nil

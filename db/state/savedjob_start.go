@@ -39,8 +39,9 @@ func (p Parameters) Values() map[string]string {
 
 // Start is a start of a saved job.
 type Start struct {
-	At    time.Time  `json:"at"`              // the time that it stands for, in the zone of its run_date
-	Given Parameters `json:"given,omitempty"` // values that replace the defaults
+	At     time.Time  `json:"at"`              // the time that it stands for, in the zone of its run_date
+	Given  Parameters `json:"given,omitempty"` // values that replace the defaults
+	Period Period     `json:"period,omitzero"` // if it is not that of the job's own schedule
 }
 
 // Queue has the starts that wait for their turn. It is a JSON array, or empty, so that saved jobs can be compared.
@@ -67,6 +68,8 @@ type Origin struct {
 	Backfill bool       `json:"backfill,omitempty"` // it is a run of a backfill
 	Awaited  bool       `json:"awaited,omitempty"`  // the success of the run has yet to be passed on
 	CutOver  bool       `json:"cut_over,omitempty"` // the run has ended with a cutover; this outlasts the record of the run
+	Period   Period     `json:"period,omitzero"`    // zero if a release before 0.5.0 has started the run
+	Coverage Coverage   `json:"coverage,omitzero"`  // of all starts so far
 	// ProblemParts belongs to SavedJob.Problem.
 	ProblemParts advice.Packed `json:"problem_parts,omitempty"`
 }

@@ -50,8 +50,9 @@ func (a *API) reviewedFindings(ctx context.Context, in JobFile) ([]savedjob.Find
 		return nil, false
 	}
 	variables := maps.Clone(in.Variables)
-	delete(variables, job.RunDate) // each start fills them in
-	delete(variables, job.RunTime)
+	for _, name := range job.StartVariables { // each start fills them in
+		delete(variables, name)
+	}
 	request := savedjob.Request{Name: in.Saved, Text: in.Text, Format: in.Format, Variables: variables, DryRun: true, Compare: true}
 	result, err := control.Services().Saved.Save(ctx, request)
 	return result.Findings, err == nil // saving reports the error

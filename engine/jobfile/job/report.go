@@ -141,7 +141,7 @@ func (w *filler) unused() {
 
 func (w *filler) unusedNames() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(w.opts.Variables)), func(name string) bool {
-		return slices.Contains(w.names, name) || name == RunDate || name == RunTime
+		return slices.Contains(w.names, name) || slices.Contains(StartVariables, name)
 	})
 }
 

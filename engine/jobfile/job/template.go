@@ -73,7 +73,7 @@ func WithStartTemplates(stored string) string {
 	if err != nil {
 		return stored
 	}
-	names := []string{RunDate, RunTime}
+	names := slices.Clone(StartVariables)
 	if env := root.Get("env"); env != nil {
 		names = slices.AppendSeq(names, maps.Keys((&File{Env: env.Value}).Parameters()))
 	}
@@ -93,5 +93,5 @@ func WithStartTemplates(stored string) string {
 }
 
 func refersToStart(text string) bool {
-	return strings.Contains(text, "${"+RunDate+"}") || strings.Contains(text, "${"+RunTime+"}")
+	return slices.ContainsFunc(StartVariables, func(name string) bool { return strings.Contains(text, "${"+name+"}") })
 }

@@ -18,11 +18,16 @@ var Placeholder = lazyregexp.New(`\$\{([^:{}]+)(:[^}]*)?\}`)
 // IsTablePlaceholder reports whether a name in ${name} refers to a sink's table.
 func IsTablePlaceholder(name string) bool { return slices.Contains(placeholders, name) }
 
-// RunDate and RunTime are the variables that each start of a scheduled job sets, whether the job uses them or not.
+// The date and time of a start, and the limits of its period.
 const (
-	RunDate = "run_date"
-	RunTime = "run_time"
+	RunDate     = "run_date"
+	RunTime     = "run_time"
+	PeriodStart = "run_period_start"
+	PeriodEnd   = "run_period_end"
 )
+
+// StartVariables are those that each start of a scheduled job sets, whether the job uses them or not.
+var StartVariables = []string{RunDate, RunTime, PeriodStart, PeriodEnd}
 
 // variableName matches what can be the name of a variable that has no value. Other text in ${…} belongs to another
 // language, such as {"a":1} in a SQL query. A reference such as ${outer -> key} counts as a name, too.

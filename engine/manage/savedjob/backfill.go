@@ -38,6 +38,7 @@ type BackfillResult struct {
 type BackfillRun struct {
 	RunDate string `json:"run_date"`
 	RunTime string `json:"run_time"`
+	Period
 }
 
 // BackfillProgress is the state of a backfill.
@@ -86,7 +87,8 @@ func (v *Service) Backfill(ctx context.Context, r BackfillRequest) (out Backfill
 		return out, err
 	}
 	for _, at := range starts {
-		out.Runs = append(out.Runs, BackfillRun{at.Format(time.DateOnly), at.Format(time.TimeOnly)})
+		period := periodOf(schedule.BackfillPeriod(b, at))
+		out.Runs = append(out.Runs, BackfillRun{at.Format(time.DateOnly), at.Format(time.TimeOnly), period})
 	}
 	b.Total = len(starts)
 	b.Version = s.Version

@@ -77,9 +77,12 @@ func fillsTo(saved, run string) bool {
 	if !strings.Contains(saved, "${") {
 		return false
 	}
+	const limit = `\d{4}-\d\d-\d\d \d\d:\d\d:\d\d[+-]\d\d:\d\d`
 	anyStart := strings.NewReplacer(
 		regexp.QuoteMeta(reference(job.RunDate)), `\d{4}-\d\d-\d\d`,
 		regexp.QuoteMeta(reference(job.RunTime)), `\d\d:\d\d:\d\d`,
+		regexp.QuoteMeta(reference(job.PeriodStart)), limit,
+		regexp.QuoteMeta(reference(job.PeriodEnd)), limit,
 	)
 	matches, err := regexp.MatchString("^"+anyStart.Replace(regexp.QuoteMeta(saved))+"$", run)
 	return err == nil && matches

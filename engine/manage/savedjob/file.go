@@ -17,13 +17,14 @@ import (
 	"seikan/engine/manage/submit"
 )
 
-// WithStart returns variables with run_date and run_time for a start, unless they are given. For the zero time, they
+// WithStart returns variables with job.StartVariables for a start, unless they are given. For the zero time, they
 // stay references, which each start fills in.
 func WithStart(given map[string]string, start time.Time) map[string]string {
-	out := map[string]string{job.RunDate: schedule.DateReference, job.RunTime: schedule.TimeReference}
-	if !start.IsZero() {
-		out[job.RunDate] = start.Format(time.DateOnly)
-		out[job.RunTime] = start.Format(time.TimeOnly)
+	out := schedule.Variables(start, state.Period{})
+	if start.IsZero() {
+		for name := range out {
+			out[name] = reference(name)
+		}
 	}
 	for name, value := range given {
 		out[name] = cmp.Or(value, out[name])
@@ -166,6 +167,11 @@ func (v *Service) parse(ctx context.Context, r Request) (*submit.Job, error) {
 	for _, name := range submit.Connections(file) {
 		if _, err := v.Jobs.Connection(ctx, name); errors.Is(err, state.ErrNotFound) {
 			return nil, submit.Invalid("%v in the cluster; create it first", err)
+		}
+	}
+	if usesPeriod(string(conf.JSON(file.Plain()))) {
+		if err := v.Admit(ctx, periodAddition); err != nil {
+			return nil, err
 		}
 	}
 	if err := checkParameters(file); err != nil {

@@ -24,6 +24,8 @@ type Finding struct {
 	Statement    string        `json:"statement,omitempty"` // SQL that solves the problem
 	// Certain indicates that the run fails unless the target is changed first.
 	Certain bool `json:"certain,omitempty"`
+	// LeavesGaps indicates that runs succeed, but miss the rows between them.
+	LeavesGaps bool `json:"leaves_gaps,omitempty"`
 }
 
 // GuaranteeChange is a sink that a new version gives another guarantee.

@@ -27,9 +27,14 @@ const maxValue = 1000
 var parameterName = lazyregexp.New(`^[\pL_][\pL\pN_-]{0,62}$`)
 
 // startLayouts are the formats of the parameters that every saved job has.
-var startLayouts = map[string]string{job.RunDate: time.DateOnly, job.RunTime: time.TimeOnly}
+var startLayouts = map[string]string{
+	job.RunDate:     time.DateOnly,
+	job.RunTime:     time.TimeOnly,
+	job.PeriodStart: schedule.PeriodLayout,
+	job.PeriodEnd:   schedule.PeriodLayout,
+}
 
-// fillStart replaces the references to run_date, run_time and the declared parameters in a text, the latter by their defaults.
+// fillStart replaces the references to job.StartVariables and the declared parameters in a text, the latter by their defaults.
 func fillStart(text string, start time.Time) string {
 	filled, _ := fillGiven(text, start, nil)
 	return filled
@@ -37,9 +42,9 @@ func fillStart(text string, start time.Time) string {
 
 // fillGiven is fillStart with values that replace the defaults. It also returns the values that the text uses.
 func fillGiven(text string, start time.Time, given map[string]string) (filled string, used map[string]string) {
-	values := map[string]string{}
-	for name, layout := range startLayouts {
-		values[name] = cmp.Or(given[name], start.Format(layout))
+	values := schedule.Variables(start, state.Period{})
+	for name, value := range values {
+		values[name] = cmp.Or(given[name], value)
 	}
 	ofStart := replacerOf(values)
 	original := text
@@ -90,7 +95,7 @@ func isDeclaration(e *conf.Field) bool {
 	return isText && parameterName.MatchString(e.Key) && !ofStart && !job.IsTablePlaceholder(e.Key)
 }
 
-// parametersOf returns the parameters of a version with their defaults. Those of run_date and run_time are empty, and are
+// parametersOf returns the parameters of a version with their defaults. Those of job.StartVariables are empty, and are
 // listed only if the file uses them.
 func parametersOf(run state.Submit) map[string]string {
 	out := map[string]string{}
@@ -109,8 +114,13 @@ func parametersOf(run state.Submit) map[string]string {
 // fillRun fills in the newest start of a saved job.
 func fillRun(run *state.Submit, s state.SavedJob) {
 	start := schedule.StartOf(s)
-	given := s.Origin.Given.Values()
-	withDefaults := fillStart(run.Text, start)
+	period := schedule.PeriodOf(s)
+	given := schedule.Variables(start, period)
+	maps.Copy(given, s.Origin.Given.Values())
+	if s.Origin.Given != "" {
+		period = schedule.PeriodAt(s, start)
+	}
+	withDefaults, _ := fillGiven(run.Text, start, schedule.Variables(start, period))
 	var used map[string]string
 	run.Name, _ = fillGiven(run.Name, start, given)
 	run.Text, used = fillGiven(run.Text, start, given)
@@ -138,6 +148,9 @@ func (v *Service) checkGiven(run state.Submit, given map[string]string) error {
 		if problem := problemOfValue(value); problem != "" {
 			return submit.Invalid("the value of parameter %s %s", name, problem)
 		}
+	}
+	if err := checkPeriod(given, v.Now()); err != nil {
+		return err
 	}
 	run.Text, _ = fillGiven(run.Text, v.Now(), given)
 	file, err := v.Open(rowOf(run))

@@ -120,13 +120,19 @@ func isSelectedByParameters(ctx context.Context, jobs *state.Jobs, jobID string)
 	return selectsByParameters(version), nil
 }
 
-// selectsByParameters reports whether the sources or transforms of a version use a parameter.
-func selectsByParameters(version state.Submit) bool {
+// selectionOf returns the text of a version without its sinks.
+func selectionOf(version state.Submit) string {
 	selection := version.Text
 	if root, err := conf.ParseJSON("job.json", []byte(version.Text)); err == nil {
 		root.Fields = slices.DeleteFunc(root.Fields, func(f *conf.Field) bool { return f.Key == "sink" })
 		selection = string(conf.JSON(root))
 	}
+	return selection
+}
+
+// selectsByParameters reports whether the sources or transforms of a version use a parameter.
+func selectsByParameters(version state.Submit) bool {
+	selection := selectionOf(version)
 	for name := range parametersOf(version) {
 		if strings.Contains(selection, reference(name)) {
 			return true

@@ -137,7 +137,7 @@ func (v *Service) saveReviewed(ctx context.Context, r Request, run state.Submit)
 		}
 		out = Result{
 			Plan:     a.review,
-			Findings: a.findings,
+			Findings: slices.Concat(a.findings, gapFindings(s, run)),
 			Job:      viewOf(s, schedule.Facts{Now: v.Now()}),
 			Change:   "changed",
 			Starts:   s.Request != stored.Request && !s.Paused,
@@ -257,6 +257,9 @@ func (v *Service) setFile(ctx context.Context, s *state.SavedJob, run state.Subm
 		same, err := v.sameVersion(current, run)
 		if err != nil || same {
 			return err
+		}
+		if !usesPeriod(current.Text) && usesPeriod(run.Text) { // the earlier runs say nothing about periods
+			s.Origin.Coverage = state.Coverage{Earlier: s.JobID}
 		}
 	}
 	text, err := json.Marshal(state.NotedSubmit{Submit: run, Note: secret.Mask(strings.TrimSpace(note))})

@@ -180,10 +180,14 @@ type Details struct {
 	Text     string             `json:"text"`     // secrets masked
 	Format   string             `json:"format"`   // hocon, json or sql
 	Versions []state.JobVersion `json:"versions"` // the newest first
-	// Parameters can be given to a run. They are listed with their defaults, which are empty for run_date and run_time.
+	// Parameters can be given to a run. They are listed with their defaults, which are empty for those that each start sets.
 	Parameters map[string]string `json:"parameters,omitempty"`
 	Followers  []string          `json:"followers,omitempty"` // the jobs that run after this one
 	RunDate    string            `json:"run_date,omitempty"`  // that a run would get now, if the file uses it
+	// MissedPeriods were skipped or have failed, if the file uses periods. The oldest is first.
+	MissedPeriods []MissedPeriod `json:"missed_periods,omitempty"`
+	// FilterLeavesGaps indicates that the job selects the rows of run_date, and so misses those that arrive after a start.
+	FilterLeavesGaps bool `json:"filter_leaves_gaps,omitempty"`
 }
 
 // Ref names a version of a saved job. Version 0 is the current one.
@@ -208,6 +212,8 @@ func (v *Service) Show(ctx context.Context, r Ref) (out Details, err error) {
 	}
 	out = Details{Job: viewOf(s, f), Mode: run.Mode, Text: source.Text, Format: source.Format}
 	out.Parameters = parametersOf(run)
+	out.MissedPeriods = missedPeriods(s, f, run)
+	out.FilterLeavesGaps = filterLeavesGaps(s, run)
 	if _, used := out.Parameters[job.RunDate]; used {
 		now := state.SavedJob{Times: s.Times, Zone: s.Zone, Started: f.Now}
 		out.RunDate = schedule.StartOf(now).Format(time.DateOnly)

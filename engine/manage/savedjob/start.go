@@ -318,6 +318,9 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, how startRequest,
 	if err != nil {
 		return err
 	}
+	if filterLeavesGaps(s, run) && s.Origin.Given == "" {
+		v.Log.Warn(gapsWarning, "name", s.Name)
+	}
 	fillRun(&run, s)
 	run.Owner = how.user
 	run.StartsOver = how.startsOver

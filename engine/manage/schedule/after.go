@@ -26,7 +26,7 @@ func StartsFollowers(s state.SavedJob, f Facts) bool {
 	return s.Origin.Awaited && !s.Origin.Backfill && f.Last.Status == state.Finished
 }
 
-// Follow returns a job with a start for the finished run of the job that it runs after. The start has the run_date and run_time
+// Follow returns a job with a start for the finished run of the job that it runs after. The start has the date, time and period
 // of that run. A job that is paused, or did not follow yet when the run finished, stays as it is. rejected is how many rows
 // the run has rejected; a job that skips such a run gets a problem instead of a start.
 func Follow(follower, upstream state.SavedJob, run state.Job, rejected int64) state.SavedJob {
@@ -38,8 +38,8 @@ func Follow(follower, upstream state.SavedJob, run state.Job, rejected int64) st
 		return follower
 	}
 	given := upstream.Origin.Given.Values()
-	maps.DeleteFunc(given, func(name, _ string) bool { return name != job.RunDate && name != job.RunTime })
-	if !enqueue(&follower, state.Start{At: StartOf(upstream), Given: state.ParametersOf(given)}) {
+	maps.DeleteFunc(given, func(name, _ string) bool { return !slices.Contains(job.StartVariables, name) })
+	if !enqueue(&follower, state.Start{At: StartOf(upstream), Given: state.ParametersOf(given), Period: PeriodOf(upstream)}) {
 		follower.Skipped++
 	}
 	return follower

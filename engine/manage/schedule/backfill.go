@@ -46,19 +46,24 @@ func BackfillStarts(b state.Backfill) ([]time.Time, error) {
 	return starts, nil
 }
 
-// nextOfBackfill returns the values of the next run of a backfill.
-func nextOfBackfill(b state.Backfill) (state.Parameters, error) {
+// nextOfBackfill returns the values and the period of the next run of a backfill.
+func nextOfBackfill(b state.Backfill) (state.Parameters, state.Period, error) {
 	starts, err := BackfillStarts(b)
 	if err != nil {
-		return "", err
+		return "", state.Period{}, err
 	}
 	if len(starts) != b.Total {
-		return "", fmt.Errorf("the rules of time zone %s have changed; cancel the backfill", b.Zone)
+		return "", state.Period{}, fmt.Errorf("the rules of time zone %s have changed; cancel the backfill", b.Zone)
 	}
 	values := b.Given.Values()
 	values[job.RunDate] = starts[b.Done].Format(time.DateOnly)
 	values[job.RunTime] = starts[b.Done].Format(time.TimeOnly)
-	return state.ParametersOf(values), nil
+	return state.ParametersOf(values), BackfillPeriod(b, starts[b.Done]), nil
+}
+
+// BackfillPeriod returns the period of one of the BackfillStarts.
+func BackfillPeriod(b state.Backfill, start time.Time) state.Period {
+	return PeriodAt(state.SavedJob{Times: b.Times, Zone: cmp.Or(b.Zone, "UTC")}, start)
 }
 
 // noteOutcome records how the last run has ended, before another one takes its place.

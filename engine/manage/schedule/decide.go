@@ -64,6 +64,7 @@ func Decide(s state.SavedJob, f Facts) (Action, state.SavedJob, error) {
 	if exceedsTimeLimit(s, f) {
 		return Fail, s, nil
 	}
+	settlePeriod(&s, f)
 	noteOutcome(&s, f)
 	s.Origin.CutOver = s.Origin.CutOver || f.CutOver
 	if settleChange(&s, f) {
@@ -88,7 +89,7 @@ func Decide(s state.SavedJob, f Facts) (Action, state.SavedJob, error) {
 	backfills := action == Wait && s.Backfill.Status == state.BackfillRunning && !AwaitsResume(s, f)
 	if backfills {
 		var err error
-		if start.Given, err = nextOfBackfill(s.Backfill); err != nil {
+		if start.Given, start.Period, err = nextOfBackfill(s.Backfill); err != nil {
 			return Wait, s, err
 		}
 		action = Start
@@ -96,7 +97,9 @@ func Decide(s state.SavedJob, f Facts) (Action, state.SavedJob, error) {
 	if action == Start || (action == Resume && s.Started.IsZero()) {
 		_, offset := start.At.Zone()
 		s.Started = start.At.UTC()
+		before := s.Origin
 		s.Origin = state.Origin{Given: start.Given, Offset: offset, Backfill: backfills}
+		beginPeriod(&s, start, before)
 	}
 	if action != Wait {
 		s.Origin.Awaited = true

@@ -21,6 +21,9 @@ func takeDue(s *state.SavedJob, f Facts, times Times) bool {
 	if !due {
 		return false
 	}
+	if s.Origin.Coverage.Until == 0 && !s.Done.IsZero() { // even the first start may be skipped
+		s.Origin.Coverage.Until = times.Last(s.Done).Unix()
+	}
 	missed := f.Now.Sub(newest) > missedAfter
 	behind := missed || s.Queued != "" || times.Next(s.Done).Before(newest)
 	if behind && s.Missed == state.RunAll {

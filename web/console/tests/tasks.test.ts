@@ -215,32 +215,37 @@ test('a run is retried as often as Edit job says, and stopped at its time limit'
   expect(errors).toEqual([])
 })
 
-test('Backfill leads to a date filter, and then copies the rows of its days', async () => {
+test('Backfill leads to a date filter, and then copies the rows of its periods', async () => {
   const source = addConnection(
     'shop',
     `CREATE TABLE orders (id int PRIMARY KEY, v text, day date);
     INSERT INTO orders SELECT i, i, date '2020-02-29' + i FROM generate_series(1, 4) i;
-    CREATE TABLE visits (id int PRIMARY KEY, v text, "Seen at" timestamp); INSERT INTO visits SELECT id, v, day + time '23:30' FROM orders`,
+    CREATE TABLE visits (id int PRIMARY KEY, v text, "Seen at" timestamp); INSERT INTO visits SELECT id, v, day + time '23:30' FROM orders;
+    CREATE TABLE logins (id int PRIMARY KEY, v text, at timestamp); INSERT INTO logins SELECT * FROM visits;
+    CREATE TABLE calls (id int PRIMARY KEY, v text, at timestamptz); INSERT INTO calls SELECT id, v, at AT TIME ZONE 'UTC' FROM logins`,
   )
   const target = addConnection('store')
-  const tables = `Jdbc { connection = ${source.name}, table_list = [{ table_path = orders }, { table_path = visits }] }`
-  const name = saveJob('job.mode = BATCH', tables, sinkTo(target))
+  const buttons = { orders: '', visits: ' (Seen at is in the schedule’s time zone)', logins: ' (at is in UTC)', calls: '' }
+  const list = Object.keys(buttons).map(name => `{ table_path = ${name} }`)
+  const tables = `Jdbc { connection = ${source.name}, table_list = [${list.join()}] }`
+  const name = saveJob('job.mode = BATCH', tables, sinkTo(target), '--schedule', '0 2 2-4 3 *', '--timezone', 'Asia/Tokyo')
   const { page, errors } = await open()
   const { click, field, menu, save } = userOf(page)
   await visit(page, `/saved/${name}`)
   await menu('Backfill…')
   await page.getByRole('link', { name: 'Add a date filter' }).click()
-  for (const name of ['public.orders', 'public.visits']) {
-    await click(name)
-    await click('Only rows of the run’s date')
+  for (const [name, zone] of Object.entries(buttons)) {
+    await click(`public.${name}`)
+    await click(`Only rows of the run’s period${zone}`)
     await page.getByText('Matches 0 of 4 rows').waitFor()
   }
   await save()
   await menu('Backfill…')
-  await field('From').fill('2020-03-02')
-  await field('Up to and including').fill('2020-03-03')
+  await field('From').fill('2020-03-03')
+  await field('Up to and including').fill('2020-03-04')
+  await page.getByText('they cover 2020-03-02 02:00 up to 2020-03-04 02:00').waitFor()
   await click('Start 2 runs')
   await page.getByRole('heading', { name: 'Backfill finished: 2 of 2 runs' }).waitFor()
-  expect([values(target, 'orders'), values(target, 'visits')]).toEqual(['23', '23'])
+  expect(Object.keys(buttons).map(name => values(target, name))).toEqual(['23', '23', '12', '12'])
   expect(errors).toEqual([])
 })

@@ -92,6 +92,34 @@ test('a job runs with parameters, and another one runs after it', async () => {
   expect(errors).toEqual([])
 })
 
+test('a scheduled job warns of a filter with gaps, and lists a failed period until it is run', async () => {
+  const db = addConnection('periods', `${tables} ALTER TABLE loaded ADD CONSTRAINT broken CHECK (id < 0);`)
+  const dated = saveJob(db, ordersOfDay, 'loaded', 'parameters { region = north }')
+  const load = saveJob(db, "SELECT id FROM orders WHERE day < '${run_period_end}'", 'loaded')
+  for (const name of [dated, load]) seikan('job', 'save', '-n', name, '--schedule', '0 2 29 2 *', '-m', 'cluster')
+  const { page, errors } = await open()
+  const { click, check } = userOf(page)
+
+  await visit(page, `/saved/${dated}`)
+  await page.getByRole('link', { name: 'Filter by the run’s period' }).waitFor()
+  await check()
+
+  await visit(page, `/saved/${load}`)
+  await click('Run now…')
+  await click('Run job')
+  await page.getByRole('link', { name: 'Some periods were missed' }).click()
+  await page.locator('.missed-periods').getByText('Failed').waitFor()
+  await check()
+  await page.screenshot({ path: '/tmp/gaps.png' })
+  db.psql('ALTER TABLE loaded DROP CONSTRAINT broken')
+  await click('Run period…')
+  await click('Run job')
+  await page.locator('.job-head .status').getByText('Finished', { exact: true }).waitFor()
+  await page.locator('.missed-periods').waitFor({ state: 'detached' })
+  expect(db.query(loadedIDs)).toBe('1,2,3,4,5')
+  expect(errors).toEqual([])
+})
+
 variation('a range of dates is backfilled, resumed after a failed run, and canceled', async () => {
   const constraints = 'ALTER TABLE loaded ADD CONSTRAINT second_day CHECK (id <> 2), ADD CONSTRAINT fourth_day CHECK (id <> 5);'
   const db = addConnection('backfill', tables + constraints)

@@ -48,8 +48,8 @@ export function Warnings({ trial: { job, result, check } }: { trial: Trial }) {
           <p className="refusal">{failure.message}</p>
         </Warning>
       )}
-      {findings.map(({ message, statement, certain }) => (
-        <Warning key={message} icon={TriangleAlertIcon} title={t(certain ? 'wouldFail' : 'mayFail')}>
+      {findings.map(({ message, statement, certain, leaves_gaps }) => (
+        <Warning key={message} icon={TriangleAlertIcon} title={leaves_gaps ? t('leavesGaps') : t(certain ? 'wouldFail' : 'mayFail')}>
           <p className="refusal">{message}</p>
           {statement && <Command text={`${statement};`} />}
         </Warning>

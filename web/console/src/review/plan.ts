@@ -1,6 +1,7 @@
 import type { SavedJob, SavedRequest } from '../api/client'
 import type { components } from '../api/schema'
 import type { Proposal } from './paths'
+import { ofStart } from '../saved/parameters'
 
 type Schemas = components['schemas']
 
@@ -24,8 +25,7 @@ export function isRunning(job: Pick<SavedJob, 'last_status'> | undefined): boole
 /** The part of a request that names a proposal's file and settings. */
 export function requestOf({ name, file, settings, restores }: Proposal): SavedRequest {
   if (restores) return { name, restore_version: restores }
-  const isSetByEachStart = (variable: string) => variable === 'run_date' || variable === 'run_time'
-  const variables = Object.fromEntries(Object.entries(file.variables ?? {}).filter(([variable]) => !isSetByEachStart(variable)))
+  const variables = Object.fromEntries(Object.entries(file.variables ?? {}).filter(([variable]) => !ofStart.includes(variable)))
   return { ...settings, name, text: file.text, format: file.format, based_on: file.based_on, variables }
 }
 

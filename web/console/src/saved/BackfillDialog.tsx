@@ -15,7 +15,7 @@ import { notify } from '../components/Notice'
 import { useCalendar } from './calendar'
 import { Effect } from './Effect'
 import { ParameterFields } from './ParameterFields'
-import { changedValues, declared, defaultsOf, type Values } from './parameters'
+import { changedValues, declared, defaultsOf, usesPeriod, type Values } from './parameters'
 import { editPath, savedPath } from './saved'
 import { useText } from './text'
 
@@ -29,6 +29,10 @@ const named = 31
 async function backfill(name: string, body: Request, signal?: AbortSignal): Promise<Runs> {
   const { data } = await api.POST('/saved-jobs/{name}/backfill', { params: { path: { name } }, body, signal })
   return data?.runs ?? []
+}
+
+function coveredBy(runs: Runs) {
+  return { from: runs[0]?.run_period_start.slice(0, 16) ?? '', to: runs.at(-1)?.run_period_end.slice(0, 16) ?? '' }
 }
 
 /** Checks a backfill while its form is filled in. Runs and error are never those of earlier input. */
@@ -71,7 +75,7 @@ export function BackfillDialog({ job, close }: { job: SavedDetails; close: () =>
       disabled={!runs}
       broad
     >
-      {!job.run_date && (
+      {!job.run_date && !usesPeriod(job) && (
         <p>
           {t('needsDate')} <Link to={editPath(job.name, { step: 'tables' })}>{t('addDateFilter')}</Link>
         </p>
@@ -83,6 +87,7 @@ export function BackfillDialog({ job, close }: { job: SavedDetails; close: () =>
       </div>
       <div className="backfill-runs" aria-live="polite" aria-busy={checking}>
         {runs && <Preview runs={runs} scheduled={!!job.schedule} />}
+        {runs && usesPeriod(job) && <p>{t('backfillPeriods', coveredBy(runs))}</p>}
         {checking && <span className="bone" style={{ width: '60%' }} />}
         <Refusal error={error?.message} />
         <p className="dim">{t.rich('backfillHow', { parameter: <code>run_date</code> })}</p>

@@ -8,7 +8,7 @@ import { FormDialog } from '../components/FormDialog'
 import { useCalendar } from './calendar'
 import { Effect } from './Effect'
 import { ParameterFields } from './ParameterFields'
-import { changedValues, defaultsOf, type Values } from './parameters'
+import { changedValues, defaultsOf, usesPeriod, type Values } from './parameters'
 import { useText } from './text'
 
 interface Props {
@@ -27,7 +27,7 @@ export function RunDialog({ job, start, backfill, close }: Props) {
   const defaults = defaultsOf(job)
   const changed = changedValues(entered, defaults)
   const next = job.next_start_ms
-  const toBackfill = 'run_date' in defaults && (
+  const toBackfill = ('run_date' in defaults || usesPeriod(job)) && (
     <button type="button" className="btn quiet to-backfill" onClick={backfill}>
       {t('backfillRange')}
     </button>

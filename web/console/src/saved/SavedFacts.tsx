@@ -2,10 +2,10 @@ import './saved.css'
 
 import { Link } from 'react-router'
 
-import type { SavedJob } from '../api/client'
+import type { SavedDetails, SavedJob } from '../api/client'
 import { useFormat } from '../i18n/format'
 import { useCalendar } from './calendar'
-import { savedPath } from './saved'
+import { editPath, savedPath } from './saved'
 import { useText } from './text'
 import { TriggerWords } from './TriggerWords'
 
@@ -26,7 +26,7 @@ export function NextStart({ job }: { job: SavedJob }) {
 }
 
 /** What is under way for a saved job, and why it does not start. shown is the ID of the run on the page. */
-export function SavedNotes({ job, shown }: { job: SavedJob; shown?: string }) {
+export function SavedNotes({ job, shown }: { job: SavedDetails; shown?: string }) {
   const t = useText()
   const { backfill, last_job_id: latest } = job
   const isLatest = shown === latest
@@ -46,11 +46,21 @@ export function SavedNotes({ job, shown }: { job: SavedJob; shown?: string }) {
         {t(`backfill_${backfill.status as 'running' | 'stopped'}`, { done: backfill.finished_runs, total: backfill.total_runs })}
       </Link>
     ),
+    !!shown && !!job.missed_periods?.length && (
+      <Link key="missed" to={{ hash: 'runs' }} replace>
+        {t('hasMissedPeriods')}
+      </Link>
+    ),
   ].filter(Boolean)
   return (
     <>
       {notes.length > 0 && <p className="meta">{notes}</p>}
       {job.problem && <div className="failed start-problem">{job.problem}</div>}
+      {job.filter_leaves_gaps && (
+        <p className="waiting start-problem">
+          {t('filterLeavesGaps')} <Link to={editPath(job.name, { step: 'tables' })}>{t('filterByPeriod')}</Link>
+        </p>
+      )}
     </>
   )
 }

@@ -10,6 +10,7 @@ import { Bones } from '../job/Bones'
 import { Header } from '../job/Header'
 import { JobTabs } from '../job/JobTabs'
 import { Page } from '../shell/Page'
+import { MissedPeriods } from './MissedPeriods'
 import { useText } from './text'
 
 /** Leads to the latest run of a saved job, and is the job's page while there is none. */
@@ -52,6 +53,7 @@ function SavedJob({ name }: { name: string }) {
     return (
       <PageGroup value={job.group}>
         <Header saved={job} />
+        <MissedPeriods name={name} />
         <JobTabs savedAs={name} />
       </PageGroup>
     )

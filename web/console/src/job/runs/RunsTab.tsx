@@ -13,6 +13,7 @@ import { type Column, Table } from '../../components/Table'
 import { Age, Time } from '../../components/Time'
 import { useFormat } from '../../i18n/format'
 import { BackfillProgress } from '../../saved/BackfillProgress'
+import { MissedPeriods } from '../../saved/MissedPeriods'
 import { editorPath } from '../../saved/saved'
 import { JobFile } from '../config/JobFile'
 import { Parameters, useStarter } from '../origin'
@@ -32,6 +33,7 @@ export default function RunsTab({ job }: { job: JobDetails }) {
   return (
     <>
       {job.saved_as && <BackfillProgress name={job.saved_as} />}
+      {job.saved_as && <MissedPeriods name={job.saved_as} />}
       <Runs job={job} />
       <div className="row" id="config">
         <button type="button" className="btn" aria-expanded={showsFile} onClick={() => change({ section: showsFile ? '' : 'config' })}>

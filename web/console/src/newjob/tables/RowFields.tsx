@@ -4,6 +4,7 @@ import { Field } from '../../components/Field'
 import { isIncluded } from './choices'
 import { type Editing, errorOf, keyOf, tintClass } from './editing'
 import { FieldError } from './FieldError'
+import { isLocalTime, periodFilter } from './period'
 import type { TableSample } from './sample'
 import { useText } from './text'
 
@@ -32,17 +33,24 @@ export function FilterField({ editing, sample }: { editing: Editing; sample?: Ta
   )
 }
 
-/** Begins a filter by the date of each run, which a backfill needs. */
+/** Begins a filter by the period of each run, which a backfill needs. Only the user knows the zone of local times. */
 export function DateFilterButton({ editing: { choice, change, columns } }: { editing: Editing }) {
   const t = useText()
   const column = columns.find(({ type }) => type === 'date') ?? columns.find(({ type }) => type.startsWith('timestamp'))
   if (!column || choice.where || choice.cursor) return null
-  const name = `"${column.name.replaceAll('"', '""')}"`
-  const date = column.type === 'date' ? name : `CAST(${name} AS DATE)`
+  const button = (label: string, inUtc: boolean) => (
+    <div>
+      <button type="button" className="show-fix" onClick={() => change({ ...choice, where: periodFilter(column, inUtc) })}>
+        {label}
+      </button>
+    </div>
+  )
+  if (!isLocalTime(column.type)) return button(t('byPeriod'), false)
   return (
-    <button type="button" className="show-fix" onClick={() => change({ ...choice, where: `${date} = '\${run_date}'` })}>
-      {t('byRunDate')}
-    </button>
+    <>
+      {button(t('byLocalPeriod', { column: column.name }), false)}
+      {button(t('byUtcPeriod', { column: column.name }), true)}
+    </>
   )
 }
 
