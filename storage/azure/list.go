@@ -33,6 +33,7 @@ type listed struct {
 	}
 	Length   string `xml:"Properties>Content-Length"`
 	Modified string `xml:"Properties>Last-Modified"`
+	ETag     string `xml:"Properties>Etag"`
 	Metadata struct {
 		Pairs []struct {
 			XMLName xml.Name
@@ -77,7 +78,7 @@ func (s *Store) listPage(ctx context.Context, in transfer.Scan, marker string) (
 		key, err := item.key()
 		info := storage.Info{Name: s.bucket.Name(key)}
 		if err == nil && i < len(out.Blobs) {
-			info, err = describe(info.Name, item.Length, item.Modified)
+			info, err = describe(info.Name, item.Length, item.Modified, item.ETag)
 		}
 		if err != nil {
 			return nil, "", err

@@ -91,17 +91,17 @@ func (s *Store) Stat(ctx context.Context, name string) (storage.Info, error) {
 	if err != nil {
 		return storage.Info{}, s.Fail(ctx, "stat", name, err)
 	}
-	info, err := describe(name, blob.Get("Content-Length"), blob.Get("Last-Modified"))
+	info, err := describe(name, blob.Get("Content-Length"), blob.Get("Last-Modified"), blob.Get("ETag"))
 	return info, s.Fail(ctx, "stat", name, err)
 }
 
-func describe(name, length, modified string) (storage.Info, error) {
+func describe(name, length, modified, etag string) (storage.Info, error) {
 	size, sizeErr := strconv.ParseInt(length, 10, 64)
 	at, timeErr := http.ParseTime(modified)
 	if sizeErr != nil || timeErr != nil {
 		return storage.Info{}, errForeign
 	}
-	return storage.Info{Name: name, Size: size, ModTime: at}, nil
+	return storage.Info{Name: name, Size: size, ModTime: at, ETag: etag}, nil
 }
 
 // properties returns the headers of a blob, or nil if the blob does not exist.

@@ -35,7 +35,8 @@ func (s *Store) Scan(ctx context.Context, in transfer.Scan, do func([]transfer.E
 		}
 		page := make([]transfer.Entry, 0, len(out.Contents)+len(out.CommonPrefixes))
 		for _, o := range out.Contents {
-			page = append(page, transfer.Entry{Info: storage.Info{Name: s.bucket.Name(sdk.ToString(o.Key)), Size: o.Size, ModTime: sdk.ToTime(o.LastModified)}})
+			page = append(page, transfer.Entry{Info: storage.Info{Name: s.bucket.Name(sdk.ToString(o.Key)), Size: o.Size,
+				ModTime: sdk.ToTime(o.LastModified), ETag: sdk.ToString(o.ETag)}})
 		}
 		for _, p := range out.CommonPrefixes {
 			page = append(page, transfer.Entry{Info: storage.Info{Name: s.bucket.Name(sdk.ToString(p.Prefix))}, Folder: true})

@@ -109,7 +109,7 @@ func (s *Store) Stat(ctx context.Context, name string) (storage.Info, error) {
 	if err != nil {
 		return storage.Info{}, s.fail(ctx, "stat", name, err)
 	}
-	return storage.Info{Name: name, Size: out.ContentLength, ModTime: sdk.ToTime(out.LastModified)}, nil
+	return storage.Info{Name: name, Size: out.ContentLength, ModTime: sdk.ToTime(out.LastModified), ETag: sdk.ToString(out.ETag)}, nil
 }
 
 // List implements storage.Store.

@@ -39,7 +39,8 @@ func (s *Store) Scan(ctx context.Context, in transfer.Scan, do func([]transfer.E
 		}
 		page := make([]transfer.Entry, 0, len(out.Contents)+len(out.CommonPrefixes))
 		for _, o := range out.Contents {
-			page = append(page, transfer.Entry{Info: storage.Info{Name: s.bucket.Name(aws.ToString(o.Key)), Size: aws.ToInt64(o.Size), ModTime: aws.ToTime(o.LastModified)}})
+			page = append(page, transfer.Entry{Info: storage.Info{Name: s.bucket.Name(aws.ToString(o.Key)), Size: aws.ToInt64(o.Size),
+				ModTime: aws.ToTime(o.LastModified), ETag: aws.ToString(o.ETag)}})
 		}
 		for _, p := range out.CommonPrefixes {
 			page = append(page, transfer.Entry{Info: storage.Info{Name: s.bucket.Name(aws.ToString(p.Prefix))}, Folder: true})

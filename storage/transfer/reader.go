@@ -34,6 +34,14 @@ func Open(ctx context.Context, offset, length int64, open OpenFunc, fail func(er
 	return r, nil
 }
 
+// ETagOf returns the ETag of the object that a result of Open reads. It is "" for a range beyond the end.
+func ETagOf(opened io.Reader) string {
+	if r, ok := opened.(*reader); ok {
+		return r.body.ETag
+	}
+	return ""
+}
+
 type reader struct {
 	ctx    context.Context
 	open   OpenFunc

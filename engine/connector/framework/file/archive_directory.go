@@ -18,7 +18,7 @@ var asDirectory = option.Option{Key: "archive_as_directory", Group: option.Readi
 	Doc: "Read each zip or tar, also a compressed one, like a directory: the filters apply to its entries, and `path` may lead into it."}
 
 // archives is a System for reading in which the entries of some archives are files, such as /data/a.zip/2024/orders.csv. An entry
-// has the modification time of its archive.
+// has the modification time and the Version of its archive.
 type archives struct {
 	System
 	cache archive.Cache
@@ -62,6 +62,9 @@ func (a *archives) containing(name string) (in storedArchive, found bool) {
 
 // entry returns an entry by its path. Its directory is valid until done is called.
 func (a *archives) entry(ctx context.Context, in storedArchive, name string) (_ *archive.Directory, _ archive.Entry, done func(), _ error) {
+	if Pinned(ctx, name).Version.Differs(in.Version) {
+		return nil, archive.Entry{}, nil, Replaced(in.Path)
+	}
 	dir, done, err := a.cache.Get(ctx, a.file(in.Info), in.version)
 	if err != nil {
 		return nil, archive.Entry{}, nil, err
@@ -81,7 +84,7 @@ func (a *archives) Stat(ctx context.Context, name string) (Info, error) {
 		return a.System.Stat(ctx, name)
 	}
 	now, err := a.System.Stat(ctx, in.Path)
-	if err == nil && (now.Size != in.Size || !now.ModTime.Equal(in.ModTime)) {
+	if err == nil && (now.Size != in.Size || !now.ModTime.Equal(in.ModTime) || now.Version.Differs(in.Version)) {
 		now.Path = in.Path
 		in, err = a.add(ctx, now)
 	}
@@ -93,7 +96,7 @@ func (a *archives) Stat(ctx context.Context, name string) (Info, error) {
 		return Info{}, err
 	}
 	done()
-	return Info{Path: name, Size: e.Size, ModTime: in.ModTime}, nil
+	return Info{Path: name, Size: e.Size, ModTime: in.ModTime, Version: in.Version}, nil
 }
 
 // Open implements System.

@@ -24,6 +24,7 @@ type entry struct {
 	path     []byte
 	size     int64
 	modified int64 // nanoseconds since 1970; that of the file before if it has no time
+	version  Version
 	flags    byte
 }
 
@@ -68,7 +69,7 @@ func (e *entry) write(block []byte, i Info) []byte {
 	if i.Link {
 		flags |= isLink
 	}
-	for _, n := range [...]int64{int64(head), int64(tail), int64(len(middle)), i.Size, modified - e.modified, flags} {
+	for _, n := range [...]int64{int64(head), int64(tail), int64(len(middle)), i.Size, modified - e.modified, flags, int64(i.Version)} {
 		block = binary.AppendVarint(block, n)
 	}
 	e.path, e.modified = append(e.path[:0], i.Path...), modified
@@ -77,7 +78,7 @@ func (e *entry) write(block []byte, i Info) []byte {
 
 // read makes e the next file of a block, and returns the rest of it.
 func (e *entry) read(block []byte) []byte {
-	var v [6]int64
+	var v [7]int64
 	for i := range v {
 		var n int
 		v[i], n = binary.Varint(block)
@@ -90,11 +91,12 @@ func (e *entry) read(block []byte) []byte {
 	e.size = v[3]
 	e.modified = e.modified + v[4]
 	e.flags = byte(v[5])
+	e.version = Version(v[6])
 	return block[middle:]
 }
 
 func (e *entry) info() Info {
-	out := Info{Path: string(e.path), Size: e.size, Link: e.flags&isLink != 0}
+	out := Info{Path: string(e.path), Size: e.size, Version: e.version, Link: e.flags&isLink != 0}
 	if e.flags&hasTime != 0 {
 		out.ModTime = time.Unix(0, e.modified)
 	}

@@ -49,7 +49,7 @@ func (f *input) Partition(key string) (string, bool) {
 
 // Open implements plugin.File.
 func (f *input) Open(ctx context.Context) (io.ReadCloser, error) {
-	r, err := f.sys.Open(ctx, f.info.Path)
+	r, err := f.sys.Open(pin(ctx, f.info), f.info.Path)
 	if err != nil {
 		return nil, openError(f.info.Path, err)
 	}
@@ -58,7 +58,7 @@ func (f *input) Open(ctx context.Context) (io.ReadCloser, error) {
 
 // OpenAt implements plugin.File.
 func (f *input) OpenAt(ctx context.Context) (plugin.ReaderAtCloser, error) {
-	r, err := f.sys.OpenAt(ctx, f.info.Path)
+	r, err := f.sys.OpenAt(pin(ctx, f.info), f.info.Path)
 	if err != nil {
 		return nil, openError(f.info.Path, err)
 	}

@@ -46,7 +46,10 @@ func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split)
 	if err != nil {
 		return nil, openError(name, err)
 	}
-	if err := p.unchanged(info, split.At.Rows > 0, !t.found.isEntry(name)); err != nil {
+	isObject := info.Version != 0
+	ledgerMayBeAhead := task.SkipsByCount && task.Attempt > 1
+	resumed := split.At.Rows > 0 || (isObject && ledgerMayBeAhead)
+	if err := p.unchanged(info, resumed, !isObject && !t.found.isEntry(name)); err != nil {
 		return nil, retry.Permanent(err)
 	}
 	f := t.file(info).counted(ctx, split.Bytes)
@@ -59,7 +62,7 @@ func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split)
 	if err != nil {
 		return nil, advice.Errorf("open %s: %w", advice.Place(p.Path), err)
 	}
-	if p.To < 0 {
+	if p.To < 0 && !isObject {
 		r = &watched{SplitReader: r, file: f, complete: t.complete(), changed: func(cause string) {
 			task.ReportFor(split.Table, report.Difference{Code: report.ReadIncomplete, Cause: cause, Example: name,
 				Remedy: "run the job again when the file is complete; min_file_age_seconds skips files that are being written"})
@@ -82,6 +85,9 @@ func (exhaustedReader) Close() error                                { return nil
 func (p piece) unchanged(now Info, resumed, appendable bool) error {
 	switch {
 	case p.Whole && !resumed, appendable && now.Size > p.Size:
+	case p.Version.Differs(now.Version):
+		return Replaced(string(p.Path))
+	case p.Version != 0 && p.Version == now.Version: // it may have been uploaded again
 	case now.Size < p.Size:
 		return advice.Errorf("%s shrank from %d to %d bytes since the job started to read it; rerun the job",
 			advice.Place(p.Path), advice.Plain(p.Size), advice.Plain(now.Size))

@@ -66,7 +66,14 @@ func (s *source) Tables() []*record.Schema {
 }
 
 func (s *source) Traits() plugin.SourceTraits {
-	return plugin.SourceTraits{Replayable: true, Stored: true, NodeBound: s.bound(), OnlyNew: slices.ContainsFunc(s.tables, func(t *table) bool { return t.onlyNew })}
+	return plugin.SourceTraits{
+		Replayable: true,
+		Stored:     true,
+		NodeBound:  s.bound(),
+		OnlyNew:    slices.ContainsFunc(s.tables, func(t *table) bool { return t.onlyNew }),
+		// A position in a ledger holds only for the listed version, so a restart must have the same splits.
+		Varies: slices.ContainsFunc(s.tables, (*table).listsObjects),
+	}
 }
 
 var _ plugin.PushdownSource = (*source)(nil)
@@ -221,6 +228,7 @@ type piece struct {
 	Size     int64   `json:"size"`
 	Modified int64   `json:"modified"` // nanoseconds since 1970, 0 if unknown
 	Whole    bool    `json:"whole"`    // the piece is the whole file
+	Version  Version `json:"version,omitempty"`
 	plugin.Range
 }
 
@@ -232,7 +240,7 @@ func (e *enumerator) split(t *table, f Info, r plugin.Range, of int) plugin.Spli
 	if len(e.source.tables) > 1 {
 		id = fmt.Sprintf("%d:%s", e.at.Table, id)
 	}
-	p := piece{Table: e.at.Table, Path: rawPath(f.Path), Size: f.Size, Whole: of == 1, Range: r}
+	p := piece{Table: e.at.Table, Path: rawPath(f.Path), Size: f.Size, Version: f.Version, Whole: of == 1, Range: r}
 	if !f.ModTime.IsZero() {
 		p.Modified = f.ModTime.UnixNano()
 	}

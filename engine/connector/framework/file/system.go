@@ -19,6 +19,7 @@ type Info struct {
 	Path    string // full, slash-separated
 	Size    int64  // bytes
 	ModTime time.Time
+	Version Version // of an object; 0 for other files
 	Dir     bool
 	Link    bool // ReadDir found a symbolic link; the other fields describe its target
 	// Unreadable is set by a Lister for a file that Path cannot address.

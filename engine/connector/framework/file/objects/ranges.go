@@ -8,6 +8,9 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+
+	"seikan/engine/connector/framework/file"
+	"seikan/storage/transfer"
 )
 
 const (
@@ -22,6 +25,7 @@ const (
 type ranges struct {
 	sys    *System
 	name   string
+	pinned file.Info // see file.Pinned
 	ctx    context.Context
 	cancel context.CancelFunc
 
@@ -56,7 +60,7 @@ func (p *part) release() {
 }
 
 func (s *System) ranges(ctx context.Context, path string) *ranges {
-	r := &ranges{sys: s, name: key(path), end: math.MaxInt64}
+	r := &ranges{sys: s, name: key(path), pinned: file.Pinned(ctx, path), end: math.MaxInt64}
 	r.ctx, r.cancel = context.WithCancel(ctx)
 	return r
 }
@@ -211,11 +215,24 @@ func (r *ranges) request(from, length int64) *part {
 			if err == io.EOF || err == io.ErrUnexpectedEOF { // the bucket reports a broken connection as another error
 				err = nil
 			}
+			if err == nil {
+				err = r.checkVersion(p, transfer.ETagOf(in))
+			}
 			err = errors.Join(err, in.Close())
 		}
 		p.err = r.sys.wrap(err)
 	}()
 	return p
+}
+
+// checkVersion fails unless a part is of the pinned object. Unlike If-Match, this also works with servers that ignore conditions.
+// The response to a range beyond the end has no ETag.
+func (r *ranges) checkVersion(p *part, etag string) error {
+	shrank := len(p.data) == 0 && p.from < r.pinned.Size
+	if shrank || r.pinned.Version.Differs(file.VersionOf(etag)) {
+		return file.Replaced(r.pinned.Path)
+	}
+	return nil
 }
 
 // drop forgets the line of a part that could not be read, so that it is requested again.

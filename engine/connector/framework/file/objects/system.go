@@ -56,7 +56,7 @@ func key(p string) string { return strings.TrimPrefix(path.Clean("/"+p), "/") }
 
 // info describes an object. Stores return its time with or without fractions of a second.
 func info(path string, i storage.Info) file.Info {
-	return file.Info{Path: path, Size: i.Size, ModTime: i.ModTime.Truncate(time.Second)}
+	return file.Info{Path: path, Size: i.Size, ModTime: i.ModTime.Truncate(time.Second), Version: file.VersionOf(i.ETag)}
 }
 
 // Stat implements file.System.
