@@ -20,7 +20,7 @@ var EnvSpec = &option.Spec{
 		{Key: "job.name", Group: option.Job, Main: true, Type: option.String, Default: "SeaTunnel_Job", Doc: "Name shown in lists; -n on the command line overrides it."},
 		{Key: "job.mode", Group: option.Job, Main: true, Type: option.Enum, Choices: []string{"BATCH", "STREAMING"}, Default: "BATCH", Doc: "BATCH ends when its sources are drained; STREAMING may run forever."},
 		{Key: "parallelism", Group: option.Job, Main: true, Type: option.Int, Default: 1, Doc: "Default number of subtasks per source; values below 1 count as 1."},
-		{Key: "checkpoint.interval", Group: option.Checkpoints, Main: true, Type: option.Long, Min: 10, Max: 1 << 53, Doc: "Milliseconds between checkpoints. A BATCH job without it takes none; a STREAMING job uses the engine's default."},
+		{Key: "checkpoint.interval", Group: option.Checkpoints, Main: true, Type: option.Long, Min: 10, Max: 1 << 53, Doc: "Milliseconds between checkpoints. A BATCH job without it publishes staged rows at its end; a STREAMING job uses the engine's default."},
 		{Key: "checkpoint.timeout", Group: option.Checkpoints, Type: option.Long, Min: 10, Max: 1 << 53, Doc: "Milliseconds after which a checkpoint counts as failed."},
 		{Key: "checkpoint.tolerable-failures", Group: option.Checkpoints, Type: option.Int, Default: 3, Min: 0, Max: 1 << 30, Doc: "Number of consecutive checkpoint failures to tolerate; one more stops the attempt."},
 		{Key: "job.retry.times", Group: option.Errors, Main: true, Type: option.Int, Default: 3, Min: 0, Max: 1 << 30, Doc: "Restarts of a pipeline before the job fails; 0 means none."},

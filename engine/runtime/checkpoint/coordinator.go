@@ -24,7 +24,7 @@ type Ref struct {
 	Size   int64
 	SHA256 string // of the stored bytes, in hex
 	Inline []byte // the stored bytes as well, if they are few
-	// Settled indicates that the manifest lists no commits, so none are left to acknowledge.
+	// Settled indicates that the manifest has nothing to publish, so no commits are left to acknowledge.
 	Settled bool
 	objects *storedObjects
 }
@@ -327,7 +327,7 @@ func (c *Coordinator) putManifest(ctx context.Context, d Store) (Ref, error) {
 	if err != nil {
 		return Ref{}, fmt.Errorf("store the manifest of checkpoint %d: %w", m.Checkpoint, withCause(ctx, err))
 	}
-	ref := Ref{Name: name, Size: int64(len(data)), SHA256: checksum(data), Settled: len(m.Commits) == 0}
+	ref := Ref{Name: name, Size: int64(len(data)), SHA256: checksum(data), Settled: len(m.Commits) == 0 || m.Provisional != nil}
 	if len(data) <= InlineLimit && !shares { // with shared blobs, a restore needs the storage anyway
 		ref.Inline = data
 	}

@@ -13,7 +13,7 @@
 //  5. Commit. The sinks publish the prepared work (Coordinator.commit), and a later write to the rows acknowledges that.
 //
 // An idle pipeline sends a [Probe] first, and skips all five steps if nothing has changed (idle.go). Manifests share their table
-// definitions (shared.go).
+// definitions (shared.go). A batch job without an interval takes checkpoints that publish nothing (provisional.go).
 //
 // # When a checkpoint fails or times out
 //

@@ -53,6 +53,8 @@ type Manifest struct {
 	FileDigest string `json:"file_digest,omitempty"`
 	// Sealed indicates that the states of plugins, and the bounds and positions of splits, are encrypted. StateBlobs opens them.
 	Sealed bool `json:"sealed,omitempty"`
+	// Provisional is nil unless the checkpoint publishes nothing.
+	Provisional *Provisional `json:"provisional,omitempty"`
 	// Acknowledged indicates that all Commits are done. It is in the checkpoint's row.
 	Acknowledged bool `json:"-"`
 	// Outdated indicates that Newest has passed over a later checkpoint, which is missing or damaged.

@@ -23,6 +23,8 @@ type Config struct {
 	SkipUnchanged bool
 	// PositionInterval is how long after a stored checkpoint a position that has moved without rows is no reason to store another.
 	PositionInterval time.Duration
+	// Provisional, unless it is nil, marks all checkpoints but savepoints and the one at the end.
+	Provisional *Provisional
 }
 
 // Protocol decides when a checkpoint is started, completed or aborted. It is pure: events go in, decisions come
@@ -68,7 +70,8 @@ type pending struct {
 	since    time.Duration
 	timeouts int // how often a last checkpoint has timed out
 
-	excused bool // the task was suspended meanwhile, so its failure does not count
+	provisional bool
+	excused     bool // its failure does not count: the task was suspended meanwhile, or nobody has asked for it
 
 	// What the subtasks have acknowledged so far.
 	acked      map[int]bool // by subtask
@@ -187,7 +190,7 @@ func (p *Protocol) concernsPending(e Failed) bool {
 
 // barrier returns the barrier that subtasks receive. To them a move is the same as a savepoint, unless it is optional.
 func (cp *pending) barrier() record.Barrier {
-	b := record.Barrier{Checkpoint: cp.id, Kind: cp.kind}
+	b := record.Barrier{Checkpoint: cp.id, Kind: cp.kind, Provisional: cp.provisional}
 	switch {
 	case cp.optional:
 		b.Hold = cp.last
@@ -233,6 +236,8 @@ func (p *Protocol) trigger(now time.Duration) []Decision {
 		counters: counters,
 		step:     allocating,
 	}
+	p.pending.provisional = p.cfg.Provisional != nil && !kind.Final()
+	p.pending.excused = p.pending.provisional && !p.requested()
 	if p.offer != nil && !p.pending.last {
 		p.pending.last = true
 		p.pending.optional = true
@@ -337,6 +342,9 @@ func (p *Protocol) enumerated(now time.Duration, e Enumerated) []Decision {
 		Commits:     slices.Concat(p.uncommitted, cp.commits),
 		Counters:    cp.counters,
 	}
+	if cp.provisional {
+		m.Provisional = p.cfg.Provisional
+	}
 	cp.settled = len(m.Commits) == 0
 	return []Decision{Store{Manifest: m, Within: p.timeLeft(now, cp)}}
 }
@@ -372,46 +380,6 @@ func (p *Protocol) acknowledge(checkpoint int64) []Decision {
 	}
 	p.ended = true
 	return []Decision{Finish{p.final}}
-}
-
-// timeLeft is how much longer a checkpoint may take, 0 without a timeout.
-func (p *Protocol) timeLeft(now time.Duration, cp *pending) time.Duration {
-	if p.cfg.Timeout <= 0 {
-		return 0
-	}
-	return max(time.Nanosecond, cp.since+p.timeLimit(cp)-now)
-}
-
-// timeLimit is how long a checkpoint may take in all. Each timeout that a last checkpoint survives extends it.
-func (p *Protocol) timeLimit(cp *pending) time.Duration {
-	return p.cfg.Timeout * time.Duration(cp.timeouts+1)
-}
-
-// checkTimeout aborts the pending checkpoint if it has taken too long.
-func (p *Protocol) checkTimeout(now time.Duration) []Decision {
-	cp := p.pending
-	if cp == nil || p.cfg.Timeout <= 0 {
-		return nil
-	}
-	limit := p.timeLimit(cp)
-	if cp.step == storing { // the storage is about to fail with an error that says more
-		limit += p.cfg.Timeout / 2
-	}
-	if now-cp.since < limit {
-		return nil
-	}
-	const reason = "Checkpoint expired before completing. " +
-		"Please increase checkpoint timeout in the seatunnel.yaml or jobConfig env."
-	if !cp.last || cp.optional {
-		return p.abort(now, reason)
-	}
-	// Readers have stopped at a final barrier, and aborting it would undo their work, so it gets several timeouts.
-	cp.timeouts++
-	if cp.timeouts <= p.cfg.Tolerable {
-		return []Decision{Warn{cp.id, unackedSubtasks(cp, p.cfg.Subtasks), reason}}
-	}
-	decisions := p.abort(now, reason)
-	return append(decisions, p.fail(fmt.Errorf("%s %d: %s", cp.kind, cp.id, reason))...)
 }
 
 // abort gives up the pending checkpoint, and fails the attempt if too many have failed in a row. It undoes nothing.

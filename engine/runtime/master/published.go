@@ -204,7 +204,7 @@ func (l *leadership) publishedRemark(ctx context.Context, jobID string) string {
 	}
 	var all []published
 	for _, p := range s.Pipelines {
-		counters, err := checkpoint.Counters(ctx, l.jobs, l.cluster.Blobs, jobID, p.ID)
+		counters, err := checkpoint.PublishedCounters(ctx, l.jobs, l.cluster.Blobs, jobID, p.ID)
 		if err != nil && !errors.Is(err, state.ErrNotFound) {
 			l.cluster.Log.Warn("cannot read how many rows a failed job has published",
 				"job", jobID, "pipeline", p.ID, "error", err)

@@ -80,6 +80,7 @@ func (c *Subtask) forwardBarrier(ctx context.Context, b record.Barrier) error {
 		a.ack.Splits = append(a.ack.Splits, s)
 	}
 	c.positions.save(b.Checkpoint, a.ack.Splits)
+	c.positions.withhold(b)
 	c.marked = readerMark{splits: a.ack.Splits, counters: maps.Clone(a.ack.Counters)}
 	list, err := c.cfg.StateBlobs.SplitsOf(ctx, b.Checkpoint, c.cfg.Task.Subtask, a.ack.Splits)
 	switch {

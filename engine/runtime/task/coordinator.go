@@ -128,7 +128,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	pc.coordinator = &checkpoint.Coordinator{
 		Config: checkpoint.Config{Subtasks: p.Parallelism, Interval: pc.cfg.Interval, Timeout: pc.cfg.Timeout,
 			Tolerable: pc.cfg.Plan.Env.TolerableFailures, Counters: m.Counters,
-			SkipUnchanged: skips, PositionInterval: checkpoint.PositionInterval},
+			SkipUnchanged: skips, PositionInterval: checkpoint.PositionInterval, Provisional: pc.cfg.provisional},
 		Origin: checkpoint.Manifest{JobID: pc.cfg.Task.JobID, RunID: pc.cfg.Task.RunID, Pipeline: p.ID,
 			Attempt: pc.cfg.Task.Attempt, Owner: pc.cfg.Owner, Dialect: m.Dialect, NativeTypes: pc.cfg.Plan.Env.NativeTypes,
 			Definition: pc.cfg.Revision.Definition(), FileDigest: pc.cfg.Revision.FileDigest()},
@@ -145,7 +145,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 		TickOrigin:     pc.cfg.TickOrigin,
 		Skipped:        pc.skipped,
 
-		ShareDefinitions: skips && pc.cfg.Interval > 0,
+		ShareDefinitions: skips && pc.cfg.Interval > 0 && pc.cfg.provisional == nil,
 	}
 	return nil
 }

@@ -61,7 +61,8 @@ type CoordinatorConfig struct {
 	// Revision is how the job has changed since its targets were written; nil: it has not.
 	Revision *revision.Revision
 
-	uncertainRows map[string]int64 // see account.Rewind
+	uncertainRows map[string]int64        // see account.Rewind
+	provisional   *checkpoint.Provisional // see withProgress
 
 	cutover *cutover.Attempt // nil unless the attempt is one
 	reopens bool             // an unfinished cutover may have added definitions to the targets
@@ -154,7 +155,10 @@ func (e Environment) withRevision(ctx context.Context, cfg CoordinatorConfig) (_
 		Manifest:  cfg.Manifest,
 		Delivered: cfg.Delivered,
 	})
-	return cfg, err
+	if err != nil {
+		return cfg, err
+	}
+	return e.withProgress(ctx, cfg)
 }
 
 // Release tells the source and the sinks of a pipeline that its job was canceled. The job does not wait for them for long.

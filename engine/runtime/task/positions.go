@@ -8,12 +8,15 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/pause"
 	"seikan/engine/plugin"
+	"seikan/engine/record"
 )
 
 // savedPositions are the positions of splits in the newest completed checkpoint and in later ones, for a plugin.CheckpointListener.
 type savedPositions struct {
 	at    map[int64][]plugin.Split // by checkpoint
 	ended []plugin.Split           // read to their end since the newest barrier
+
+	provisional int64 // the newest checkpoint that publishes nothing
 }
 
 // end notes that a split has been read to its end.
@@ -28,6 +31,13 @@ func (p *savedPositions) save(checkpoint int64, open []plugin.Split) {
 	if p != nil {
 		p.at[checkpoint] = append(p.ended, open...)
 		p.ended = nil
+	}
+}
+
+// withhold notes a provisional checkpoint, whose rows must not be acknowledged to the source.
+func (p *savedPositions) withhold(b record.Barrier) {
+	if p != nil && b.Provisional {
+		p.provisional = b.Checkpoint
 	}
 }
 
@@ -52,7 +62,7 @@ func (p *savedPositions) complete(checkpoint int64) []plugin.Split {
 
 // notifyReader tells a reader that asks for it that a checkpoint is complete.
 func (c *Subtask) notifyReader(ctx context.Context, id int64) error {
-	if c.positions == nil {
+	if c.positions == nil || id <= c.positions.provisional {
 		return nil
 	}
 	if err := c.awaitGate(ctx); err != nil {

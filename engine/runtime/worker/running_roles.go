@@ -165,6 +165,9 @@ func (r *runningTask) settle(ctx context.Context, shared *sharedPlan) error {
 		return err
 	}
 	r.setState(rpc.Running)
+	if cfg, err = r.w.environment().WithoutProgress(ctx, cfg); err != nil {
+		return err
+	}
 	r.w.environment().ReportUnstarted(ctx, cfg)
 	coordinator := task.NewPipelineCoordinator(cfg)
 	settleErr := coordinator.Settle(ctx)

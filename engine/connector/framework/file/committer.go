@@ -35,8 +35,8 @@ func (s *sink) decode(commits []plugin.State) ([]*transaction, error) {
 	all := make([]*transaction, len(commits))
 	for i, state := range commits {
 		all[i] = &transaction{}
-		if state.Version < stateVersion || state.Version > commitVersion {
-			return nil, fmt.Errorf("a commit of %s has version %d, but this program reads only versions up to %d; restore with the version that saved it", s.connector.Name, state.Version, commitVersion)
+		if state.Version < stateVersion || state.Version > keepVersion {
+			return nil, fmt.Errorf("a commit of %s has version %d, but this program reads only versions up to %d; restore with the version that saved it", s.connector.Name, state.Version, keepVersion)
 		}
 		if err := json.Unmarshal(state.Data, all[i]); err != nil {
 			return nil, fmt.Errorf("read a commit of %s: %w", s.connector.Name, err)
@@ -50,6 +50,7 @@ func (c *committer) Commit(ctx context.Context, commits []plugin.State) error {
 	if err != nil {
 		return err
 	}
+	all = slices.DeleteFunc(all, func(t *transaction) bool { return t.Keep })
 	if err := c.replace(ctx, all); err != nil {
 		return err
 	}
@@ -113,11 +114,19 @@ func (c *committer) move(ctx context.Context, t *transaction, f written) error {
 	return retry.Permanent(fmt.Errorf("commit %s to %s: neither file exists, so its rows are lost; check whether something deletes files in tmp_path", from, to))
 }
 
-// Recover commits what is pending and deletes all other transactions of earlier attempts of this run,
+// Recover commits or keeps what is pending and deletes all other transactions of earlier attempts of this run,
 // so that their late renames fail. It keeps those of later attempts, since this one may be late.
 func (c *committer) Recover(ctx context.Context, pending []plugin.State) error {
 	if err := c.Commit(ctx, pending); err != nil || c.sink.direct {
 		return err
+	}
+	listed, err := c.sink.decode(pending)
+	if err != nil {
+		return err
+	}
+	kept := map[string]bool{}
+	for _, t := range listed {
+		kept[path.Base(t.Dir)] = t.Keep
 	}
 	for _, dir := range c.sink.temporaries() {
 		home := c.sink.home(dir, c.task)
@@ -129,7 +138,7 @@ func (c *committer) Recover(ctx context.Context, pending []plugin.State) error {
 			return fmt.Errorf("look for files of earlier attempts: %w", err)
 		}
 		for _, t := range transactions {
-			if attemptOf(path.Base(t.Path)) >= c.task.Attempt {
+			if name := path.Base(t.Path); kept[name] || attemptOf(name) >= c.task.Attempt {
 				continue
 			}
 			if err := c.sink.removeStaged(ctx, c.task, t.Path); err != nil {

@@ -20,18 +20,12 @@ func (w *writer) prepare(ctx context.Context, barrier record.Barrier) (plugin.Pr
 	if err := w.replace(ctx, barrier); err != nil {
 		return out, err
 	}
-	if len(w.transaction.Files) > 0 || w.transaction.Last {
-		commit, err := state(&w.transaction)
-		if err != nil {
-			return out, err
-		}
-		if len(w.transaction.Replace) > 0 {
-			commit.Version = commitVersion
-		}
-		out.Commits = []plugin.State{commit}
+	var err error
+	if out.Commits, err = w.commits(barrier); err != nil {
+		return out, err
 	}
 	now := writerState{Checkpoint: max(barrier.Checkpoint, w.checkpoint), Wrote: w.wrote, Unfinished: w.unfinished,
-		Replaces: w.replaces, Replaced: slices.Sorted(maps.Keys(w.replaced))}
+		Replaces: w.replaces, Replaced: slices.Sorted(maps.Keys(w.replaced)), Withheld: w.withheld}
 	w.forgetFiles()
 	if len(w.next) > 0 {
 		now.Next = maps.Clone(w.next)
@@ -41,7 +35,6 @@ func (w *writer) prepare(ctx context.Context, barrier record.Barrier) (plugin.Pr
 		return !open
 	})
 	now.Renamed = maps.Clone(w.renamed)
-	var err error
 	if out.Writer, err = state(now); err != nil {
 		return out, err
 	}

@@ -129,7 +129,7 @@ func attemptOf(name string) int64 {
 }
 
 // transaction has what a commit needs: files to move from Dir to Path. Versions that read only stateVersion do not know
-// Replace, so a transaction with it has commitVersion.
+// Replace, so a transaction with it has commitVersion. Likewise, one with Keep has keepVersion.
 type transaction struct {
 	Dir   string    `json:"dir"`
 	Path  string    `json:"path"`
@@ -138,9 +138,13 @@ type transaction struct {
 	Replaces replacing `json:"replaces,omitempty"`
 	Replace  []string  `json:"replace,omitempty"` // directories below Path whose old files go first, see replace.go
 	Last     bool      `json:"last,omitempty"`    // the sink commits nothing after the checkpoint of this transaction
+	Keep     bool      `json:"keep,omitempty"`    // the files only stay, see withhold.go
 }
 
-const commitVersion = 2
+const (
+	commitVersion = 2
+	keepVersion   = 3
+)
 
 type written struct {
 	Partition string `json:"partition,omitempty"`

@@ -48,6 +48,7 @@ type writer struct {
 	reserved    []string          // see unusedName
 	replaces    replacing         // not what the sink says if an earlier version of the program began the run
 	replaced    map[string]bool   // directories in Replace of all transactions so far
+	withheld    []transaction     // ended by provisional checkpoints
 }
 
 // writerState is the checkpointed state of a writer.
@@ -59,6 +60,7 @@ type writerState struct {
 	Renamed    map[string]string `json:"renamed,omitempty"` // of Unfinished
 	Replaces   replacing         `json:"replaces,omitempty"`
 	Replaced   []string          `json:"replaced,omitempty"`
+	Withheld   []transaction     `json:"withheld,omitempty"`
 }
 
 // newWriter does not access the file system.
@@ -89,6 +91,7 @@ func (s *sink) newWriter(task plugin.Task, b *budget, states []plugin.State) (*w
 			w.unfinished[name] = max(w.unfinished[name], n)
 		}
 		maps.Copy(w.renamed, old.Renamed)
+		w.withheld = append(w.withheld, old.Withheld...)
 	}
 	if !s.naming.unique() && (task.Parallelism > 1 || task.Replica > 0) {
 		w.distinct = "_" + strconv.Itoa(task.Subtask)

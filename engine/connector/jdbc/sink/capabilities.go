@@ -36,6 +36,7 @@ var (
 	_ plugin.RepairableSink    = (*sink)(nil)
 	_ plugin.SharedTargetSink  = (*sink)(nil)
 	_ plugin.StagedCounter     = (*sink)(nil)
+	_ plugin.WithholdingSink   = (*sink)(nil)
 	_ plugin.SwitchingSink     = (*sink)(nil)
 	_ plugin.TableNamer        = (*sink)(nil)
 	_ plugin.DryPreparer       = (*sink)(nil)

@@ -16,7 +16,7 @@ import (
 // publication is the commit of a writer: its table must be published.
 type publication struct {
 	Last bool `json:"last,omitempty"` // the sink writes nothing more
-	Keep bool `json:"keep,omitempty"` // the staged rows only stay, see linked.go
+	Keep bool `json:"keep,omitempty"` // the staged rows only stay, see linked.go and withhold.go
 }
 
 // committer publishes the staged rows of one table.

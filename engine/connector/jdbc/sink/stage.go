@@ -105,7 +105,7 @@ func (w *tableWriter) openStaging(ctx context.Context) error {
 // prepared returns what the committer must publish. last says that the table must be published even without rows.
 func (g *stager) prepared(barrier record.Barrier, last bool) (out plugin.Prepared, err error) {
 	publishes := g.rows && !g.direct
-	keeps := publishes && g.postponed && barrier.Kind != record.CompletedPoint
+	keeps := publishes && (g.postponed || barrier.Provisional) && barrier.Kind != record.CompletedPoint
 	if last || publishes {
 		data, err := json.Marshal(publication{Last: last, Keep: keeps})
 		if err != nil {

@@ -60,7 +60,7 @@ func Connector(t *testing.T, c Case) {
 	for name, test := range map[string]func(*testing.T, Case){
 		"Sink": sinks, "Source": source, "Crashes": func(t *testing.T, c Case) { Crashes(t, c, 2) },
 		"Formats": func(t *testing.T, c Case) { Formats(t, c) }, "Partitions": partitions, "ReplaceData": replaceData, "SameName": sameName, "Connect": connections, "Inspect": look,
-		"Archives": archives,
+		"Archives": archives, "ReplacedObject": replacedObject, "Withhold": withhold,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -78,6 +78,7 @@ func Variant(t *testing.T, c Case) {
 	c = c.connected(t)
 	Formats(t, c, "csv")
 	t.Run("Connect", func(t *testing.T) { connections(t, c) })
+	t.Run("ReplacedObject", func(t *testing.T) { replacedObject(t, c) })
 	t.Run("Inspect", func(t *testing.T) { look(t, c) })
 }
 
