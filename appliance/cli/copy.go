@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -174,7 +175,8 @@ func (r *copyRequest) defineTable(c *jobgen.Copy) error {
 		return errors.New("--tables, --exclude, --no-constraints, --follow and --cutover are for a copy from a database, " +
 			"without a table in its URL, to a database or a folder")
 	}
-	if readsTable := c.From.URL != "" || c.From.Table != ""; r.restart && !readsTable {
+	readsNewFiles := slices.ContainsFunc(r.settings, func(s string) bool { return strings.HasSuffix(s, "discovery_mode=new") })
+	if readsTable := c.From.URL != "" || c.From.Table != ""; r.restart && !readsTable && !readsNewFiles {
 		return errors.New("--restart is for a copy from a database; any other copy always starts over")
 	}
 	c.Name = r.name(c.From, c.To)

@@ -142,9 +142,8 @@ func (f *followRun) resumes(ctx context.Context, r *localRun, last lastOfJob) (_
 		}
 	}
 	if !last.unfinished() || keepsCutover || f.restart {
-		if abandoned, err := f.abandon(ctx, r, last); abandoned || err != nil {
-			return false, err
-		}
+		r.abandon(last)
+		return false, nil
 	}
 	r.sayResumed(last, "was stopped")
 	return true, f.keepChoices(ctx, r, last.ID)

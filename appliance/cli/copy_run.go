@@ -18,7 +18,7 @@ import (
 type copyRun struct {
 	text    []byte // of the job file
 	restart bool   // start over in any case
-	onlyNew bool   // the copy has --incremental
+	onlyNew bool   // the copy has --incremental, or reads only new files
 	attempt *copyAttempt
 }
 
@@ -35,30 +35,16 @@ func (c *copyRun) parse() (*job.File, error) {
 }
 
 func (c *copyRun) resumes(ctx context.Context, r *localRun, last lastOfJob) (resumes bool, err error) {
-	if last.unfinished() && !c.restart {
+	if last.unfinished() && !c.restart && !last.readAgain {
 		if resumes, err = resumableCopy(ctx, r.state, last.ID, r.jobFile); err != nil {
 			return false, err
 		}
 	}
 	if !resumes {
-		if abandoned, err := c.abandon(ctx, r, last); abandoned || err != nil {
-			return false, err
-		}
+		r.abandon(last)
+		return false, nil
 	}
 	r.sayResumed(last, stoppedBySignal)
-	return true, nil
-}
-
-// abandon gives up the last run. It returns false if starting over would duplicate rows.
-func (c *copyRun) abandon(ctx context.Context, r *localRun, last lastOfJob) (bool, error) {
-	if c.onlyNew && last.Status != state.Finished {
-		if abandoned, err := r.state.Abandon(ctx, last.same, last.ID); !abandoned || err != nil {
-			return false, err
-		}
-	}
-	if last.unfinished() {
-		r.abandoned = &last.Job
-	}
 	return true, nil
 }
 
@@ -69,6 +55,7 @@ func (c *copyRun) refused(ctx context.Context, r *localRun, err error) int {
 
 func (c *copyRun) begin(ctx context.Context, r *localRun) error {
 	c.attempt.started = true
+	c.onlyNew = c.onlyNew || r.plan.Pipelines[0].Source.Source.Traits().OnlyNew
 	r.announce(ctx)
 	return nil
 }

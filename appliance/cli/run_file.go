@@ -3,6 +3,8 @@ package cli
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 
 	"seikan/engine/jobfile/job"
 	"seikan/engine/runtime/master"
@@ -22,7 +24,11 @@ func (*fileRun) load(r *localRun) (*job.File, error) {
 }
 
 func (f *fileRun) resumes(_ context.Context, r *localRun, last lastOfJob) (bool, error) {
-	if !last.unfinished() || f.restart {
+	isDated := slices.ContainsFunc(r.variables, func(v string) bool { // a new run may then read other data
+		name, _, _ := strings.Cut(v, "=")
+		return strings.Contains(string(r.jobFile.Text), "${"+name)
+	})
+	if !last.unfinished() || f.restart || (r.scheduled && last.readAgain && !isDated) {
 		return false, nil
 	}
 	r.sayResumed(last, stoppedBySignal)
@@ -66,6 +72,9 @@ func runWithConsole(ctx context.Context, t *terminal, request runRequest) int {
 		fmt.Fprintf(t.out, "console: %s\n", c.Link())
 		kind.begun = c.Show
 		code := r.execute(ctx)
+		if r.startsAgain(code) {
+			code = runJob(ctx, t, request, kind)
+		}
 		if ctx.Err() == nil && c.Shows() { // else the job has not started
 			fmt.Fprintf(t.out, "\nOpen the web console to see the job: %s\nPress Ctrl-C to quit.\n", c.Link())
 			<-ctx.Done()

@@ -13,6 +13,7 @@ import (
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
+	"seikan/engine/plugin/recovery"
 	"seikan/engine/runtime/master"
 )
 
@@ -35,6 +36,7 @@ type lastOfJob struct {
 	state.Job
 	same      submit.Identity
 	suspended bool // it was stopped with its process
+	readAgain bool // it has failed, and a new run of its incremental job reads the same data
 }
 
 // unfinished is false for a run that has finished, or was canceled by somebody who did not want it to continue.
@@ -74,14 +76,35 @@ func (r *localRun) runToResume(ctx context.Context, same submit.Identity) (id st
 		since := last.Submitted.Local().Format(boxTime)
 		return "", coded{exitRunning, fmt.Errorf("%s is not started again: job %s has been running since %s", same, last.ID, since)}
 	}
+	next, err := r.nextStart(ctx, same)
+	if err != nil {
+		return "", coded{exitFailed, err}
+	}
+	r.recovers = r.continues(next)
+	if r.recovers {
+		last = next.Run
+	}
 	suspended, err := master.WasSuspended(ctx, r.state.Jobs, last)
 	if err != nil {
 		return "", coded{exitFailed, err}
 	}
-	if resumes, err := r.kind.resumes(ctx, r, lastOfJob{last, same, suspended}); err != nil || !resumes {
+	ended := lastOfJob{Job: last, same: same, suspended: suspended}
+	if r.recovers {
+		r.sayResumed(ended, stoppedBySignal)
+		return last.ID, coded{}
+	}
+	ended.readAgain = next.Is(recovery.ReadAgain) && last.Status == state.Failed && !suspended
+	if resumes, err := r.kind.resumes(ctx, r, ended); err != nil || !resumes {
 		return "", coded{exitFailed, err}
 	}
 	return last.ID, coded{}
+}
+
+// abandon notes that a new run takes the place of the last one.
+func (r *localRun) abandon(last lastOfJob) {
+	if last.unfinished() {
+		r.abandoned = &last.Job
+	}
 }
 
 const stoppedBySignal = "was stopped by SIGTERM"
@@ -92,9 +115,12 @@ func (r *localRun) sayResumed(last lastOfJob, ifSuspended string) {
 		return
 	}
 	ended := "failed"
-	if last.Status == state.SavepointDone {
+	switch {
+	case last.Status == state.SavepointDone:
 		ended = "was stopped with a savepoint"
-	} else if last.suspended {
+	case last.Status == state.Canceled:
+		ended = "was canceled"
+	case last.suspended:
 		ended = ifSuspended
 	}
 	fmt.Fprintf(r.t.err, "resuming job %s, which %s at %s\n", last.ID, ended, last.Finished.Local().Format(boxTime))
@@ -108,7 +134,7 @@ func (r *localRun) reload(ctx context.Context) (failure coded) {
 		if err != nil {
 			return coded{exitFailed, err}
 		}
-		if differs(given, before) {
+		if differs(given, before) && !r.recovers {
 			old, now := strings.Join(runRequest{shown: before}.flags(), " "), strings.Join(r.flags(), " ")
 			fmt.Fprintf(r.t.err, "warning: the resumed run keeps its own variables, %s. Then run the command again for %s\n", old, now)
 		}

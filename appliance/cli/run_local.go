@@ -51,6 +51,7 @@ type localRun struct {
 	temporary *temporaryState // nil if the state directory is permanent
 	jobFile   *job.File
 	abandoned *state.Job // the unfinished run that this one starts over; may be nil
+	recovers  bool       // it resumes the interrupted run of an incremental job
 
 	review hazard.Review // once the job is planned
 
@@ -58,12 +59,23 @@ type localRun struct {
 	prepared *jobs.Prepared
 	run      *master.LocalRun
 	plan     *plan.Plan
+	finished bool
 }
 
 // runJob runs a job to its end and returns the exit code.
 func runJob(ctx context.Context, t *terminal, request runRequest, kind runKind) int {
 	r := &localRun{runRequest: request, kind: kind, t: t}
-	return r.opened(ctx, r.execute)
+	code := r.opened(ctx, r.execute)
+	if r.startsAgain(code) {
+		return runJob(ctx, t, request, kind)
+	}
+	return code
+}
+
+// startsAgain reports whether a new run follows, because this one has read only what was new before its interruption. A schedule
+// starts that run itself.
+func (r *localRun) startsAgain(code int) bool {
+	return r.recovers && r.finished && code == exitOK && !r.scheduled
 }
 
 // opened reads the job file, and opens the state and the log for the time of a call. It returns the exit code.
@@ -133,7 +145,8 @@ func (r *localRun) execute(ctx context.Context) int {
 		return r.fail(fmt.Errorf("record the end of job %s: %w", id, err))
 	}
 	code = r.kind.end(ctx, r, out)
-	if r.json {
+	r.finished = out.Job.Status == state.Finished
+	if r.json && !r.startsAgain(code) {
 		if err := showJob(context.WithoutCancel(ctx), r.t, r.store(), id, "json"); err != nil {
 			return cmp.Or(code, r.fail(err))
 		}
@@ -143,7 +156,7 @@ func (r *localRun) execute(ctx context.Context) int {
 
 // submit plans and records the job. If the job does not start, release is nil, and the reason for code has been printed.
 func (r *localRun) submit(ctx context.Context) (release func(), code int) {
-	if r.restore == restoreLast {
+	if r.restore == restoreLast || (r.restore == "" && r.mustResume(ctx)) {
 		unlock, failure := r.chooseLast(ctx)
 		defer unlock()
 		if failure.err != nil {

@@ -13,6 +13,7 @@ import (
 	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/outage"
+	"seikan/engine/manage/submit"
 	"seikan/engine/runtime/checkpoint"
 	"seikan/storage"
 )
@@ -131,10 +132,18 @@ func (r *Retention) dropJobs(ctx context.Context, due state.Expired, now time.Ti
 			if r.Policy.Retains(e, now) {
 				continue
 			}
+			needsStorage := e.Checkpoint || e.Status != state.Finished
+			if needsStorage && len(failed) > 0 && r.Now().Sub(now) > failingFor {
+				continue
+			}
+			awaited, err := submit.HoldsUpItsJob(ctx, r.Jobs, r.Blobs, e)
+			if err != nil && len(failed) < mostFailed {
+				failed = append(failed, err)
+			}
+			if err != nil || awaited {
+				continue
+			}
 			if e.Checkpoint {
-				if len(failed) > 0 && r.Now().Sub(now) > failingFor {
-					continue
-				}
 				if err := r.dropCheckpoints(ctx, e.ID, e.Status); err != nil {
 					failed = append(failed, err)
 					if len(failed) > mostFailed {

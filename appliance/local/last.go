@@ -19,7 +19,6 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/manage/submit"
-	"seikan/engine/plugin/incremental"
 )
 
 // Last returns the last run of the same job, and false if it has not run before.
@@ -95,12 +94,6 @@ func (l *State) resume(ctx context.Context, jobID string) string {
 		command = e.Message
 	}
 	return command + " --restore " + jobID
-}
-
-// Abandon is incremental.List.Abandon.
-func (l *State) Abandon(ctx context.Context, same submit.Identity, jobID string) (bool, error) {
-	earlier := incremental.List{Jobs: l.Jobs, Blobs: l.Master.Blobs, Log: l.log}
-	return earlier.Abandon(ctx, same.Name, same.File, jobID)
 }
 
 // RecordUnstarted lists a command that has failed before its job was submitted. Last never returns such a record.

@@ -98,13 +98,8 @@ func TestAKillNeitherLosesNorRepeatsAFile(t *testing.T) {
 				t.Fatalf("it was not killed\n%s", out)
 			}
 			i.arrive(1)
-			if out, err := i.run(bin, ""); err != nil && !strings.Contains(out, "Resume it first: ") { // never a part of the files twice
+			if out, err := i.run(bin, ""); err != nil {
 				t.Fatalf("%v\n%s", err, out)
-			}
-			for range 3 { // the resumed run, then a new one for the file that came later, then one with nothing to do
-				if out, err := i.run(bin, "", "--restore", "last"); err != nil && !strings.Contains(out, "Resume it first: ") {
-					t.Fatalf("%v\n%s", err, out)
-				}
 			}
 			i.check("kill at " + point)
 		})

@@ -18,6 +18,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/incremental"
+	"seikan/engine/plugin/recovery"
 	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/cutover"
 	"seikan/engine/runtime/fault"
@@ -189,7 +190,7 @@ func (s *Service) Prepare(ctx context.Context, j *submit.Job, log *slog.Logger) 
 }
 
 // CheckStart returns an error if another job uses what a source needs, or if the job reads only what is new and an earlier run
-// has delivered a part of that.
+// must be resumed first.
 func (p *Prepared) CheckStart(ctx context.Context) error {
 	if err := exclusive.CheckServers(ctx, p.common, p.job.File); err != nil {
 		return err
@@ -199,8 +200,11 @@ func (p *Prepared) CheckStart(ctx context.Context) error {
 	if p.job.Restore || same == (submit.Identity{}) || !slices.ContainsFunc(p.Plan.Pipelines, readsOnlyNew) {
 		return nil
 	}
-	earlier := incremental.List{Jobs: p.service.State, Blobs: p.service.Blobs, Log: p.service.Log}
-	return earlier.Check(ctx, same.Name, same.File)
+	next, err := submit.NextStart(ctx, p.service.State, p.service.Blobs, same, p.job.File)
+	if next.Is(recovery.Continue) || next.Is(recovery.Refuse) {
+		return incremental.Refusal(ctx, p.service.State, next.Run)
+	}
+	return err
 }
 
 // PlanStarted plans the job for another attempt.

@@ -213,7 +213,7 @@ func (v *Service) step(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	action, next, err := schedule.Decide(s, f)
+	action, next, err := v.decide(ctx, s, &f)
 	if err != nil {
 		return err
 	}
@@ -240,6 +240,7 @@ func (v *Service) step(ctx context.Context, name string) error {
 		_, err = v.Jobs.SetDesired(ctx, s.JobID, state.WantSavepoint)
 	case schedule.Start, schedule.Resume:
 		how := startRequest{user: by.Name, resumes: action == schedule.Resume, startsOver: s.Request == state.RequestStartOver}
+		how.recovers = how.resumes && f.Interrupted.ID != ""
 		err = v.start(ctx, next, how, followers)
 	case schedule.Skip:
 		v.Log.Warn("the start of a scheduled job is skipped because it is still running",
@@ -302,6 +303,7 @@ func (v *Service) failLateRun(ctx context.Context, s state.SavedJob) error {
 type startRequest struct {
 	user       string
 	resumes    bool
+	recovers   bool // it resumes schedule.Facts.Interrupted
 	startsOver bool // see state.Submit
 }
 
@@ -321,7 +323,11 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, how startRequest,
 	if filterLeavesGaps(s, run) && s.Origin.Given == "" {
 		v.Log.Warn(gapsWarning, "name", s.Name)
 	}
-	fillRun(&run, s)
+	if !how.recovers {
+		fillRun(&run, s)
+	} else if err := v.fillResumed(ctx, &run, s); err != nil {
+		return err
+	}
 	run.Owner = how.user
 	run.StartsOver = how.startsOver
 	run.Group = state.RunGroup{Name: s.Group, Job: s.Name}
@@ -355,6 +361,7 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, how startRequest,
 	if err := v.handOver(ctx, &s, &run, resume); err != nil {
 		return err
 	}
+	s.Change.Started = s.Change.Started && !how.recovers // only a new run copies tables again
 	if !resume && last != "" {
 		if err := v.tellOfTargets(ctx, s.Name, last, &run); err != nil {
 			return err

@@ -26,6 +26,11 @@ type Facts struct {
 	Running bool      // the job is running, whoever has started it
 	Effect  Effect    // of Last, if it runs a pending change
 	CutOver bool      // Last has ended with a cutover
+
+	// Interrupted is the run of an incremental job that must be resumed before a new one starts; zero if there is none.
+	Interrupted state.Job
+	// ReadsAgain indicates that a new run of an incremental job makes up for a failed one.
+	ReadsAgain bool
 }
 
 // FactsOf returns the facts of a saved job from its runs, see state.Jobs.RunsOf.
@@ -119,7 +124,7 @@ func exceedsTimeLimit(s state.SavedJob, f Facts) bool {
 // AwaitsResume reports whether the next start resumes the last run. A run with given values is never resumed, and must not
 // take the place of one that is.
 func AwaitsResume(s state.SavedJob, f Facts) bool {
-	stopped := f.Last.Status == state.Failed || f.Last.Status == state.SavepointDone
+	stopped := (f.Last.Status == state.Failed && !f.ReadsAgain) || f.Last.Status == state.SavepointDone
 	return stopped && Resumes(s, false) && s.Origin.Given == ""
 }
 
@@ -173,6 +178,8 @@ func whileStopped(s *state.SavedJob, f Facts, start *state.Start, due bool) Acti
 		s.Problem = NoPosition
 	case requested && streaming && resumable:
 		return Resume
+	case (requested || due || queued) && f.Interrupted.ID != "":
+		return resumeInterrupted(s, f.Interrupted, *start, !due && !queued)
 	case (requested || due || queued) && AwaitsResume(*s, f):
 		if due || queued {
 			s.Request = state.RequestCatchUp

@@ -3,7 +3,7 @@
 //
 // A run reserves what it will deliver before it reads (a claim), and adds the claim to the list once the last checkpoint
 // is committed and before the job is finished. So after a crash at any point either the list has it, or the job has not
-// finished and must be resumed first.
+// finished, and the next start reads the data again or resumes that run.
 //
 // Start with List.Claim and List.Finish; verdictOn decides about the claims of other runs. An item must never enter the
 // list before its rows are committed.
@@ -13,12 +13,12 @@
 package incremental
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
-	"math"
 	"slices"
 	"time"
 
@@ -146,6 +146,10 @@ func (l *List) Claim(ctx context.Context, wanted map[string]string) (map[string]
 	if err := l.open(ctx); err != nil {
 		return nil, err
 	}
+	earlier, err := list(ctx, l.Blobs, l.folder+claimsFolder)
+	if err != nil {
+		return nil, err
+	}
 	mine := items{}
 	for key, version := range wanted {
 		mine[key] = item{version: version}
@@ -158,6 +162,9 @@ func (l *List) Claim(ctx context.Context, wanted map[string]string) (map[string]
 		return nil, err
 	}
 	if err := l.dropClaimedByOthers(ctx, mine, order); err != nil {
+		if !slices.Contains(earlier, l.claimName()) { // the run has read nothing, so it must not hold up others
+			err = cmp.Or(l.Blobs.Delete(ctx, l.claimName()), err)
+		}
 		return nil, err
 	}
 	fresh, err := l.refresh(ctx) // a run that has just finished has no claim any more
@@ -176,7 +183,7 @@ func (l *List) Claim(ctx context.Context, wanted map[string]string) (map[string]
 	return mine.versions(), l.reconcile(ctx, l.claimName())
 }
 
-// dropClaimedByOthers removes from mine what other runs have claimed before.
+// dropClaimedByOthers removes from mine what other runs have claimed before, and deletes the claims that it takes over.
 func (l *List) dropClaimedByOthers(ctx context.Context, mine items, order int64) error {
 	names, err := list(ctx, l.Blobs, l.folder+claimsFolder)
 	if err != nil {
@@ -202,81 +209,27 @@ func (l *List) dropClaimedByOthers(ctx context.Context, mine items, order int64)
 		if err != nil {
 			return err
 		}
-		common := 0
-		for key := range theirs {
-			if _, both := mine[key]; both {
-				common++
+		maps.DeleteFunc(theirs, func(key string, _ item) bool {
+			_, both := mine[key]
+			return !both
+		})
+		switch {
+		case len(theirs) == 0:
+		case verdict == unfinished:
+			return Refusal(ctx, l.Jobs, r.job)
+		case verdict == takeOver:
+			l.Log.Info("the data of an interrupted run is read again", "other", job)
+			if err := l.Blobs.Delete(ctx, name); err != nil {
+				return err
+			}
+		default:
+			for key := range theirs {
 				delete(mine, key)
 			}
-		}
-		switch {
-		case common == 0:
-		case verdict == unfinished:
-			return l.unfinishedError(ctx, r)
-		default:
-			l.Log.Info("another run of this job delivers a part of the new data", "other", job, "count", common)
+			l.Log.Info("another run of this job delivers a part of the new data", "other", job, "count", len(theirs))
 		}
 	}
 	return nil
-}
-
-func (l *List) unfinishedError(ctx context.Context, r run) error {
-	resume := "seikan job restore " + r.job.ID
-	if e, found, err := l.Jobs.Command(ctx, r.job.ID); err == nil && found {
-		resume = e.Message + " --restore " + r.job.ID
-	}
-	return retry.Permanent(fmt.Errorf("job %s ended %s and may have delivered a part of the new data already. Resume it first: %s", r.job.ID, r.job.Status, resume))
-}
-
-// Check returns an error if an earlier run must be resumed before a new one can start. It is for runs that are not recorded
-// yet, whose name or file is given, so that the last run is still the one to resume.
-func (l *List) Check(ctx context.Context, name, file string) error {
-	names, err := list(ctx, l.Blobs, folderOf(name, file)+claimsFolder)
-	if err != nil {
-		return err
-	}
-	for _, name := range names {
-		job, pipeline, _ := owner(name)
-		r, err := l.runOf(ctx, job, pipeline)
-		if err != nil {
-			return err
-		}
-		if verdictOn(r, math.MaxInt64) == unfinished {
-			return l.unfinishedError(ctx, r)
-		}
-	}
-	return nil
-}
-
-// Abandon gives up the claims of a run that has ended, so that a new run delivers their data again. It returns false, and changes
-// nothing, if that could duplicate rows: the run must be resumed.
-func (l *List) Abandon(ctx context.Context, name, file, jobID string) (bool, error) {
-	names, err := list(ctx, l.Blobs, folderOf(name, file)+claimsFolder)
-	if err != nil {
-		return false, err
-	}
-	var abandoned []string
-	for _, name := range names {
-		job, pipeline, _ := owner(name)
-		if job != jobID {
-			continue
-		}
-		r, err := l.runOf(ctx, job, pipeline)
-		if err != nil {
-			return false, err
-		}
-		if verdictOn(r, math.MaxInt64) != unfinished {
-			continue
-		}
-		if !r.repeatable {
-			return false, nil
-		}
-		abandoned = append(abandoned, name)
-	}
-	if len(abandoned) == 0 {
-		return true, nil
-	}
-	return true, l.Blobs.Delete(ctx, abandoned...)
 }
 
 // Claimed implements plugin.DeliveryHistory.
@@ -285,6 +238,9 @@ func (l *List) Claimed(ctx context.Context) (map[string]string, error) {
 		return nil, err
 	}
 	mine, err := l.readOpened(ctx, l.claimName())
+	if errors.Is(err, storage.ErrNotExist) {
+		return nil, advice.Errorf("a later run has taken over the data of this one, or its cursors were reset; start a new run: %w", err)
+	}
 	return mine.versions(), err
 }
 

@@ -15,6 +15,7 @@ import (
 
 	store "seikan/db/local"
 	"seikan/db/state"
+	"seikan/engine/plugin/recovery"
 	"seikan/storage"
 	blobs "seikan/storage/local"
 )
@@ -158,21 +159,23 @@ func TestPartsAreMerged(t *testing.T) {
 
 func TestJudge(t *testing.T) {
 	t.Parallel()
+	published := recovery.Facts{Published: true}
+	upserted := recovery.Facts{Published: true, Upserts: true}
 	in := func(s state.Status) state.Job { return state.Job{Status: s} }
 	for name, c := range map[string]struct {
 		run  run
 		want verdict
 	}{
 		"expired":                          {run{}, ignore},
-		"finished":                         {run{known: true, job: in(state.Finished), committed: true}, ignore},
+		"finished":                         {run{known: true, job: in(state.Finished), facts: published}, ignore},
 		"running, claimed before":          {run{known: true, job: in(state.Running), claimOrder: 4}, busy},
 		"running, claimed after":           {run{known: true, job: in(state.Running), claimOrder: 6}, ignore},
 		"running, claim not recorded":      {run{known: true, job: in(state.Running)}, ignore},
-		"failed without a trace":           {run{known: true, job: in(state.Failed), claimOrder: 4}, ignore},
-		"failed, rows are in the target":   {run{known: true, job: in(state.Failed), claimOrder: 4, direct: true}, unfinished},
-		"failed after a checkpoint":        {run{known: true, job: in(state.Failed), claimOrder: 4, committed: true}, unfinished},
-		"savepoint":                        {run{known: true, job: in(state.SavepointDone), claimOrder: 4, committed: true}, unfinished},
-		"canceled before its first commit": {run{known: true, job: in(state.Canceled), claimOrder: 4}, ignore},
+		"failed without a trace":           {run{known: true, job: in(state.Failed), claimOrder: 4}, takeOver},
+		"failed, the targets upsert":       {run{known: true, job: in(state.Failed), claimOrder: 4, facts: upserted}, takeOver},
+		"failed after a checkpoint":        {run{known: true, job: in(state.Failed), claimOrder: 4, facts: published}, unfinished},
+		"savepoint":                        {run{known: true, job: in(state.SavepointDone), claimOrder: 4, facts: published}, unfinished},
+		"canceled before its first commit": {run{known: true, job: in(state.Canceled), claimOrder: 4}, takeOver},
 	} {
 		if got := verdictOn(c.run, 5); got != c.want {
 			t.Errorf("%s: %v, not %v", name, got, c.want)
@@ -237,5 +240,31 @@ func TestAClaimOmitsDeliveredItemsIfAPartIsMergedMeanwhile(t *testing.T) {
 	}}
 	if got := j.claims(late, "a", "b", "c"); got != "c" {
 		t.Errorf("claims %q, want only c", got)
+	}
+}
+
+func TestWhatAnInterruptedRunMayHavePublished(t *testing.T) {
+	t.Parallel()
+	const direct = `{"pipelines": [{"id": 1, "direct": true, "rerun": "double"}]}`
+	const staged, queue = `{"delivery": "exactly-once"}`, `{"delivery": "at-least-once"}`
+	const refused = " ended FAILED and may have delivered a part of the new data already. Resume it first"
+	for name, c := range map[string]struct {
+		job   state.Job
+		cause string
+		want  bool
+	}{
+		"table":                           {state.Job{RunNo: 1, Shape: direct}, "", true},
+		"files":                           {state.Job{RunNo: 1, Shape: staged}, "", false},
+		"queue":                           {state.Job{RunNo: 1, Shape: queue, Metrics: `{"SinkWriteCount#a": 1}`}, "", true},
+		"queue without rows":              {state.Job{RunNo: 1, Shape: queue, Metrics: `{"SinkWriteCount#a": 0}`}, "", false},
+		"restored, and not planned":       {state.Job{RunNo: 2}, "", true},
+		"refused by 0.4.0":                {state.Job{RunNo: 1, Shape: direct}, "job 4" + refused, false},
+		"refused by 0.4.0 twice":          {state.Job{RunNo: 2, Shape: direct}, "job 4" + refused, false},
+		"restore refused for a later run": {state.Job{RunNo: 2, Shape: direct}, "job 6" + refused, true},
+	} {
+		c.job.ID = "5"
+		if got, err := mayHavePublished(c.job, state.Pipeline{JobID: "5", ID: 1, Error: c.cause}); got != c.want || err != nil {
+			t.Errorf("%s: %v, %v", name, got, err)
+		}
 	}
 }

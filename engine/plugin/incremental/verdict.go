@@ -4,18 +4,24 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
+	"strings"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/plugin/recovery"
 )
 
 // run is what is known of a run with a claim.
 type run struct {
 	job        state.Job
-	known      bool  // it is in the history
-	claimOrder int64 // number of its claim, 0: not recorded yet
-	direct     bool  // its sinks publish rows before a checkpoint, and a repeated row is an additional one
-	committed  bool  // it may have committed a checkpoint
-	repeatable bool  // its sinks replace the rows that they get again
+	known      bool           // it is in the history
+	claimOrder int64          // number of its claim, 0: not recorded yet
+	facts      recovery.Facts // if it was interrupted; without Exact
+}
+
+func (r run) interrupted() bool {
+	return r.known && r.job.Status.Ended() && r.job.Status != state.Finished
 }
 
 type verdict uint8
@@ -23,7 +29,8 @@ type verdict uint8
 const (
 	ignore     verdict = iota // the data is free, or the list has it
 	busy                      // the run delivers it
-	unfinished                // the run may have delivered a part of it
+	takeOver                  // the run was interrupted, and a new one may read the data again
+	unfinished                // the run was interrupted, and a new one would duplicate rows
 )
 
 // verdictOn decides about the claim of another run, for a claim with the number order.
@@ -36,12 +43,13 @@ func verdictOn(r run, order int64) verdict {
 			return ignore
 		}
 		return busy
-	case r.direct, r.committed:
-		return unfinished
+	case recovery.Decide(recovery.NextStart, r.facts) == recovery.ReadAgain:
+		return takeOver
 	}
-	return ignore
+	return unfinished
 }
 
+// runOf returns the owner of a claim. The list must have been read.
 func (l *List) runOf(ctx context.Context, id string, pipeline int) (r run, err error) {
 	r.claimOrder, err = l.Jobs.Reserved(ctx, id, pipeline) // before the status: a run that ends in between has a claim or a part
 	if err != nil {
@@ -51,33 +59,103 @@ func (l *List) runOf(ctx context.Context, id string, pipeline int) (r run, err e
 	if errors.Is(err, state.ErrNotFound) {
 		return r, nil
 	}
+	r.known = err == nil
+	if !r.interrupted() {
+		return r, err
+	}
+	tracks, err := tracksIn(l.known)
 	if err != nil {
 		return r, err
 	}
-	r.known = true
+	r.facts.Upserts = allUpsert(tracks)
+	pipelines, err := l.Jobs.Pipelines(ctx, id)
+	if err != nil {
+		return r, err
+	}
+	own := state.Pipeline{ID: int64(pipeline)}
+	for _, p := range pipelines {
+		if p.ID == own.ID {
+			own = p
+		}
+	}
+	if r.facts.Published, err = mayHavePublished(r.job, own); err != nil {
+		return r, fmt.Errorf("read what job %s has written: %w", id, err)
+	}
+	return r, nil
+}
+
+// allUpsert reports whether the targets in use are known, and all of them replace the rows that they get again.
+func allUpsert(tracks []track) (known bool) {
+	for _, t := range tracks {
+		for _, r := range t.Routes {
+			if t.Dormant || r.Unused {
+				continue
+			}
+			if !r.Overwrites {
+				return false
+			}
+			known = true
+		}
+	}
+	return known
+}
+
+// mayHavePublished reports whether a target may have rows of a pipeline that was interrupted.
+func mayHavePublished(job state.Job, pipeline state.Pipeline) (bool, error) {
+	isRestored := job.RunNo > 1
+	switch {
+	case pipeline.LastCheckpoint > 0:
+		return true, nil
+	case wasRefused(job, pipeline):
+		return false, nil
+	case job.Shape == "", isRestored && pipeline.JobID == "": // a restore that fails early hides what the run did before
+		return isRestored, nil
+	}
 	var shape struct { // of master.PlanSummary
+		Delivery  string `json:"delivery"`
 		Pipelines []struct {
-			ID     int    `json:"id"`
+			ID     int64  `json:"id"`
 			Rerun  string `json:"rerun"`
 			Direct bool   `json:"direct"`
 		} `json:"pipelines"`
 	}
-	if r.job.Shape != "" {
-		if err := json.Unmarshal([]byte(r.job.Shape), &shape); err != nil {
-			return r, err
-		}
+	if err := json.Unmarshal([]byte(job.Shape), &shape); err != nil {
+		return false, err
 	}
 	for _, p := range shape.Pipelines {
-		if p.ID == pipeline {
-			r.direct = p.Direct && p.Rerun != ""
-			r.repeatable = p.Rerun == ""
+		if p.ID == pipeline.ID && p.Direct {
+			return p.Rerun != "", nil // else the sinks overwrite their rows
 		}
 	}
-	pipelines, err := l.Jobs.Pipelines(ctx, id)
-	for _, p := range pipelines {
-		if p.ID == int64(pipeline) && p.LastCheckpoint > 0 {
-			r.committed = true
+	if shape.Delivery == "exactly-once" {
+		return false, nil
+	}
+	if isRestored || job.Metrics == "" { // Direct leaves out sinks without tables, such as queues
+		return true, nil
+	}
+	return hasWritten(job.Metrics)
+}
+
+func hasWritten(metrics string) (bool, error) {
+	var counters map[string]int64
+	err := json.Unmarshal([]byte(metrics), &counters)
+	for name, count := range counters {
+		if strings.HasPrefix(name, "SinkWriteCount") && count > 0 {
+			return true, err
 		}
 	}
-	return r, err
+	return false, err
+}
+
+// storedRefusal is the only record that releases up to 0.4.0 have of a refused claim, which they leave in the storage.
+var storedRefusal = lazyregexp.New(`job (-?\d+) ended \w+ and may have delivered a part of the new data already`)
+
+// wasRefused reports whether a pipeline has never got its claim. Such a claim could in turn refuse the restore of the older run.
+func wasRefused(job state.Job, pipeline state.Pipeline) bool {
+	cause := pipeline.Error
+	if cause == "" && pipeline.Started.IsZero() {
+		cause = job.Error
+	}
+	found := storedRefusal.FindStringSubmatch(cause)
+	return found != nil && (job.RunNo == 1 || found[1] < job.ID)
 }

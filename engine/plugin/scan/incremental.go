@@ -52,6 +52,11 @@ func (e incremental) Discover(ctx context.Context) (plugin.Discovery, error) {
 	if err != nil {
 		return found, err
 	}
+	if !e.task.Overwrites { // the token is claimed last, but the next start must learn of a run that is interrupted before
+		if _, err := e.task.History.Claim(ctx, nil); err != nil {
+			return found, err
+		}
+	}
 	token, continues := known(e.key())
 	if !continues {
 		e.reportChangedRequest(known)

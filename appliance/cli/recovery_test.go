@@ -1,0 +1,211 @@
+package cli_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+// secondDay has an incremental job that copies the table a, whose target refuses negative totals.
+type secondDay struct {
+	*hunt
+	sink string
+}
+
+const slowly = "checkpoint.interval = 100, read_limit.rows_per_second = 5"
+
+// eachTarget runs a test with a target that upserts, and with one that appends.
+func eachTarget(t *testing.T, test func(d secondDay, upserts bool)) {
+	t.Parallel()
+	for name, key := range map[string]string{"upsert": "PRIMARY KEY", "append": ""} {
+		t.Run(name, func(t *testing.T) { test(newSecondDay(t, key), key != "") })
+	}
+}
+
+func newSecondDay(t *testing.T, key string) secondDay {
+	d := secondDay{newHunt(t), `Jdbc { url = "jdbc:sqlite:out.db", table = a, generate_sink_sql = true, batch_size = 5 }`}
+	if key == "" {
+		d.sink = strings.Replace(d.sink, " }", ", enable_upsert = false }", 1)
+	}
+	d.execute("in.db", `PRAGMA journal_mode = WAL; CREATE TABLE a (id INTEGER PRIMARY KEY, total INT, changed INT NOT NULL UNIQUE);
+		WITH RECURSIVE n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < 300) INSERT INTO a SELECT i, i, i FROM n`)
+	d.execute("out.db", "PRAGMA journal_mode = WAL; CREATE TABLE a (id INTEGER "+key+", total INT CHECK (total > 0), changed INT, tag TEXT)")
+	return d
+}
+
+func (d secondDay) write(env, tag string) {
+	d.file("j.conf", fmt.Sprintf(`env { job.name = j, job.retry.times = 0, parameters { tag = %s }
+%s }
+source { Jdbc { url = "jdbc:sqlite:in.db", table_path = a, incremental_column = changed } }
+transform { Sql { query = "select id, total, changed, '${tag}' as tag from dual" } }
+sink { %s }`, tag, env, d.sink))
+}
+
+func (d secondDay) save(env, tag string, flags ...string) {
+	d.write(env, tag)
+	d.output(0, append([]string{"job", "save", "j.conf"}, flags...)...)
+}
+
+const countsOfA = "SELECT count(*) || ' ' || count(DISTINCT id) FROM a"
+
+func (d secondDay) awaitRows(p *process) {
+	p.waitFor("a row", func() bool { return d.query("out.db", "SELECT count(*) > 0 FROM a") == "1" })
+}
+
+// runSaved starts the job after a number of runs, and waits for the new run and, unless the target upserts, the resumed one.
+func (d secondDay) runSaved(node *process, runs int, upserts bool) {
+	d.output(0, "job", "run", "j")
+	if !upserts {
+		runs++
+	}
+	d.ended(node, runs+1)
+}
+
+const briskly = "checkpoint.interval = 100, read_limit.rows_per_second = 150"
+
+func TestP16ASavedJobRecoversWithItsCurrentVersion(t *testing.T) {
+	eachTarget(t, func(d secondDay, upserts bool) {
+		node := d.startNode()
+		d.execute("in.db", "UPDATE a SET total = -1 WHERE id IN (290, 295)")
+		d.save(briskly, "old")
+		d.output(0, "job", "run", "j")
+		d.ended(node, 1)
+		d.execute("in.db", "UPDATE a SET total = 1, changed = 301 WHERE id = 290")
+		d.save("dirty.max-count = 1", "new")
+		d.runSaved(node, 1, upserts)
+		d.expect("out.db", countsOfA, "299 299")
+		if !upserts {
+			d.expect("out.db", "SELECT group_concat(id) FROM a WHERE tag = 'new'", "290")
+		}
+	})
+}
+
+func TestP16ASavedJobRecoversAfterACancel(t *testing.T) {
+	eachTarget(t, func(d secondDay, upserts bool) {
+		node := d.startNode()
+		d.save(slowly, "x")
+		d.output(0, "job", "run", "j")
+		d.awaitRows(node)
+		d.output(0, "job", "cancel", "j")
+		d.ended(node, 1)
+		d.execute("in.db", "INSERT INTO a VALUES (0, 1, 301)")
+		d.save("", "x")
+		d.runSaved(node, 1, upserts)
+		d.expect("out.db", countsOfA, "301 301")
+	})
+}
+
+func TestP16ASavedJobRecoversAfterItsTimeLimit(t *testing.T) {
+	eachTarget(t, func(d secondDay, _ bool) {
+		node := d.startNode()
+		d.save(slowly, "x")
+		d.output(0, "job", "run", "j")
+		d.awaitRows(node)
+		d.save(slowly, "x", "--time-limit", "1s")
+		d.ended(node, 1)
+		d.execute("in.db", "INSERT INTO a VALUES (0, 1, 301)")
+		d.save("", "x", "--time-limit", "1h")
+		d.output(0, "job", "run", "j")
+		node.waitFor("each row once", func() bool { return d.query("out.db", countsOfA) == "301 301" })
+	})
+}
+
+func TestP16TheSameCommandRecoversAfterAKill(t *testing.T) {
+	eachTarget(t, func(d secondDay, _ bool) {
+		d.write(slowly, "x")
+		p := d.begin(d.command("run", "j.conf"))
+		d.awaitRows(p)
+		p.signal(syscall.SIGKILL)
+		p.wait()
+		d.execute("in.db", "INSERT INTO a VALUES (0, 1, 301)")
+		d.write("", "x")
+		d.output(0, "run", "j.conf")
+		d.expect("out.db", countsOfA, "301 301")
+	})
+}
+
+// follow runs the command with which a refusal says to resume.
+func (d secondDay) follow(refusal string, flags ...string) {
+	d.t.Helper()
+	command := regexp.MustCompile(`Resume it first.*: seikan (.*)`).FindStringSubmatch(refusal)
+	if command == nil {
+		d.t.Fatalf("no remedy in:\n%s", refusal)
+	}
+	d.output(0, append(strings.Fields(command[1]), flags...)...)
+}
+
+func TestP16ASubmittedJobRecoversOrNamesTheRunToResume(t *testing.T) {
+	eachTarget(t, func(d secondDay, upserts bool) {
+		d.startNode()
+		submit := []string{"job", "submit", "j.conf", "--wait"}
+		d.execute("in.db", "UPDATE a SET total = -1 WHERE id = 290")
+		d.write(briskly, "x")
+		d.output(1, submit...)
+		d.execute("in.db", "UPDATE a SET total = 1, changed = 301 WHERE id = 290")
+		if !upserts {
+			d.output(1, submit...) // a refused run must not hold up later ones
+			d.follow(d.output(1, submit...), "--wait")
+		}
+		d.output(0, submit...)
+		d.expect("out.db", countsOfA, "300 300")
+	})
+}
+
+func TestP16TheRemediesAfterACanceledExportWork(t *testing.T) {
+	t.Parallel()
+	for _, remedy := range []string{"restore", "forget", "restart"} {
+		t.Run(remedy, func(t *testing.T) {
+			d := newSecondDay(t, "")
+			d.sink = "LocalFile { path = out, tmp_path = tmp, file_format_type = json }"
+			d.write(slowly, "x")
+			start := []string{"run", "j.conf"}
+			first := start
+			if remedy == "restart" {
+				start = []string{"copy", "sqlite:in.db/a", "out/", "--format", "json", "--incremental", "changed"}
+				first = append(start, "--set", "checkpoint.interval=100", "--set", "read_limit.rows_per_second=5")
+			}
+			p := d.begin(d.command(first...))
+			p.waitFor("a file", func() bool { return d.exported() > 0 })
+			p.signal(syscall.SIGINT)
+			p.wait()
+			d.write("", "x")
+			refusal := d.output(1, start...)
+			if !strings.Contains(refusal, remedy) {
+				t.Fatalf("no remedy in:\n%s", refusal)
+			}
+			want := 300 + d.exported()
+			switch remedy {
+			case "restore":
+				d.follow(refusal)
+			case "restart":
+				d.says(0, "written again", append(start, "--restart")...)
+			default:
+				if err := os.RemoveAll(filepath.Join(d.dir, "out")); err != nil {
+					t.Fatal(err)
+				}
+				d.output(0, "jobs", "forget", "j")
+				want = 300
+			}
+			d.output(0, start...)
+			if got := d.exported(); got != want {
+				t.Errorf("%d rows, want %d", got, want)
+			}
+		})
+	}
+}
+
+func (d secondDay) exported() (rows int) {
+	files, _ := filepath.Glob(filepath.Join(d.dir, "out", "*.json*")) // the pattern is valid
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			d.t.Fatal(err)
+		}
+		rows += strings.Count(string(text), "\n")
+	}
+	return rows
+}
