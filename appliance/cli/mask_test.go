@@ -72,8 +72,9 @@ func TestARetryDoesNotBypassALaterMask(t *testing.T) {
 	for _, transform := range []string{"", "Mask { columns { email = hash } }"} {
 		h.file("job.conf", fmt.Sprintf(job, transform))
 		h.output(0, "run", "job.conf")
+		h.execute("in.db", "UPDATE t SET id = 2") // the next run must not close the row
 	}
-	h.query("in.db", "UPDATE t SET email = 'MARKER@x'; SELECT 1")
+	h.query("in.db", "UPDATE t SET id = 1, email = 'MARKER@x'; SELECT 1")
 	h.says(1, "definition of this table has changed", "job", "rejected", "-m", "local", "people", "--all-runs", "--retry")
 	h.expect("out.db", "SELECT length(email) FROM t", "64")
 }

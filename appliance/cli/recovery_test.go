@@ -209,3 +209,48 @@ func (d secondDay) exported() (rows int) {
 	}
 	return rows
 }
+
+func TestP16ARejectedRowCountsOnceUntilItsKeyIsDelivered(t *testing.T) {
+	d := newSecondDay(t, "PRIMARY KEY")
+	node := d.startNode()
+	call := d.signIn()
+	d.save("dirty.max-count = 9", "x")
+	for run, c := range []struct {
+		change string
+		open   int
+	}{
+		{"total = iif(id = 3, 'unreadable', -1) WHERE id <= 3", 3},
+		{"total = iif(id = 3, 'still', -2), changed = 400 + id WHERE id <= 3", 3},
+		{"total = 1, changed = 500 + id WHERE id IN (2, 3)", 1},
+	} {
+		d.execute("in.db", "UPDATE a SET "+c.change)
+		d.runSaved(node, run, true)
+		d.says(0, fmt.Sprintf(`\n%d rows? kept`, c.open), "job", "rejected", "j", "--all-runs")
+		node.waitFor("the count in the overview", func() bool {
+			_, answer := call("GET", "/overview", "")
+			return regexp.MustCompile(fmt.Sprintf(`"kind":"rows_rejected"[^}]*"count":%d\b`, c.open)).MatchString(answer)
+		})
+	}
+	d.sink = `Jdbc { url = "jdbc:sqlite:out.db", table = other, generate_sink_sql = true }`
+	d.save("", "x")
+	d.runSaved(node, 3, true)
+	d.says(0, `\n1 row kept`, "job", "rejected", "j", "--all-runs") // its own target still lacks it
+}
+
+func TestP16ARetryNeedsNoTableThatTheJobHasDropped(t *testing.T) {
+	d := newSecondDay(t, "PRIMARY KEY")
+	node := d.startNode()
+	save := func(more string) {
+		d.file("j.conf", `env { job.name = j, dirty.max-count = 9 }
+source { Jdbc { url = "jdbc:sqlite:in.db", table_list = [{ table_path = a }`+more+`] } }
+sink { Jdbc { url = "jdbc:sqlite:out.db", table = "${table_name}", generate_sink_sql = true } }`)
+		d.output(0, "job", "save", "j.conf")
+	}
+	d.execute("in.db", "CREATE TABLE legacy (id INTEGER PRIMARY KEY); UPDATE a SET total = -1 WHERE id = 1")
+	save(", { table_path = legacy }")
+	d.runSaved(node, 0, true)
+	save("")
+	d.execute("in.db", "DROP TABLE legacy; UPDATE a SET total = 1 WHERE id = 1")
+	d.says(0, "1 row retried", "job", "rejected", "j", "--retry")
+	d.expect("out.db", countsOfA, "300 300")
+}

@@ -46,6 +46,7 @@ sink { Jdbc { url = "jdbc:sqlite:to.db", database = main, table = t, generate_si
 	const resolved = `"kind":"rejected_rows"[^}]*"resolved_ms":[1-9]`
 	h.output(0, "alert", "rule", "set", "open", "--kind", "rejected_rows")
 	for run := 1; run <= 2; run++ {
+		h.execute("from.db", "UPDATE t SET id = id + 1 WHERE v = 'bad'")
 		h.output(0, "job", "submit", "load.conf", "--wait")
 		issue := fmt.Sprintf(`"kind":"rows_rejected"[^}]*"job_name":"load"[^}]*"count":%d`, run)
 		node.waitFor("the issue", func() bool { return answers("/overview", issue) })
@@ -63,7 +64,7 @@ sink { Jdbc { url = "jdbc:sqlite:to.db", database = main, table = t, generate_si
 	})
 }
 
-func TestARetryLeavesOutTablesThatASavedVersionHasChanged(t *testing.T) {
+func TestARetryUsesTheSavedVersion(t *testing.T) {
 	h := newHunt(t)
 	h.query("from.db", "CREATE TABLE t (id INTEGER PRIMARY KEY, v TEXT); INSERT INTO t VALUES (1, 'a'), (2, 'bad')")
 	h.query("to.db", `CREATE TABLE t (id INTEGER PRIMARY KEY, v TEXT);
@@ -81,18 +82,12 @@ sink { Jdbc { url = "jdbc:sqlite:to.db", database = main, generate_sink_sql = tr
 	h.output(0, "job", "run", "load", "-i", "low=0")
 	h.ended(node, 1)
 	h.query("to.db", "DROP TRIGGER picky")
-	for transform, sink := range map[string]string{
-		`Sql { query = "select * from dual where id <> 2" }`: "table = t",
-		`Mask { columns { v = "null" } }`:                    "table = t",
-		"":                                                   "table = other",
-	} {
-		save(transform, sink)
-		h.says(1, `(?s)has changed since the run.*0 rows retried`, "job", "rejected", "-m", "cluster", "load", "--retry")
-	}
+	save(`Sql { query = "select * from dual where id <> 2" }`, "table = t")
+	h.says(1, `(?s)discard it.*0 rows retried`, "job", "rejected", "-m", "cluster", "load", "--retry")
 	h.expect("to.db", "SELECT group_concat(v) FROM t", "a")
-	save("", "table = t, batch_size = 7")
+	save(`Mask { columns { v = "null" } }`, "table = t")
 	h.says(0, `1 row retried`, "job", "rejected", "-m", "cluster", "load", "--retry")
-	h.expect("to.db", "SELECT group_concat(v) FROM t", "a,bad")
+	h.expect("to.db", "SELECT group_concat(coalesce(v, 'null')) FROM t", "a,null")
 }
 
 func TestRetriesOfKeylessRowsWriteWhatTheSourceStillHasOnce(t *testing.T) {

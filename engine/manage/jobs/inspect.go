@@ -139,9 +139,18 @@ func (i *Inspection) checkWrite(ctx context.Context, jobID string) (outdated map
 var errOutdated = errors.New("the job's definition of this table has changed since the run, so a retry could write " +
 	"what the job excludes or masks; discard the row, and let the changed job copy the table again")
 
-// Retry writes rows that a run has rejected, and returns by ID why it has not written the others. It leaves out the tables that
-// the present version of the job defines differently.
+// Retry writes rows that a run has rejected, and returns by ID why it has not written the others. A saved job uses its current
+// version. Any other job leaves out the tables that its newest run defines differently.
 func (s *Service) Retry(ctx context.Context, with Subject, jobID string, rows []rejected.Row) (map[string]error, error) {
+	if s.Cluster != nil {
+		saved, err := savedjob.Lineage{Jobs: s.State}.SavedVersion(ctx, jobID)
+		if err != nil {
+			return nil, err
+		}
+		if saved != nil {
+			return s.retryWithVersion(ctx, with, *saved, rows)
+		}
+	}
 	i, err := s.Inspect(ctx, with)
 	if err != nil {
 		return nil, err
@@ -162,9 +171,24 @@ func (s *Service) Retry(ctx context.Context, with Subject, jobID string, rows []
 	if len(current) == 0 {
 		return problems, nil
 	}
-	failed, err := verify.Retry(ctx, i.Plan, i.common, s.build, current)
+	failed, err := verify.Retry(ctx, i.Plan, i.common, s.build, current, false)
 	maps.Copy(problems, failed)
 	return problems, err
+}
+
+// retryWithVersion does not plan the file of the run, which may name tables that are gone.
+func (s *Service) retryWithVersion(ctx context.Context, of Subject, version state.Job, rows []rejected.Row) (_ map[string]error, err error) {
+	if err := CheckNotCutOver(ctx, s.State, of.Run.ID); err != nil {
+		return nil, err
+	}
+	if of.File, err = s.Open(version); err != nil {
+		return nil, err
+	}
+	i, err := s.Inspect(ctx, of)
+	if err != nil {
+		return nil, err
+	}
+	return verify.Retry(ctx, i.Plan, i.common, s.build, rows, true)
 }
 
 func (i *Inspection) lineage(ctx context.Context) savedjob.Lineage {

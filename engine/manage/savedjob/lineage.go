@@ -59,6 +59,15 @@ func (l Lineage) OutdatedTargets(ctx context.Context, jobID string) (map[SinkTab
 	return outdated, nil
 }
 
+// SavedVersion returns the saved file that has replaced that of a run, with the run's parameters, or nil. It needs only Jobs.
+func (l Lineage) SavedVersion(ctx context.Context, jobID string) (*state.Job, error) {
+	later, saved, err := l.laterVersion(ctx, jobID)
+	if !saved {
+		return nil, err
+	}
+	return later, err
+}
+
 func hasMasks(v change.Version) bool {
 	masks := func(r change.Route) bool { return r.Digests[change.Masks] != "" }
 	return slices.ContainsFunc(v.Tables, func(t change.Table) bool { return slices.ContainsFunc(t.Routes, masks) })

@@ -66,6 +66,9 @@ func (t *Table) settle() {
 	now := time.Now()
 	for key := range t.found {
 		mine, theirs := t.source.values[key], t.target.values[key]
+		if t.absent != nil {
+			t.absent[key] = len(mine) == 0
+		}
 		if t.partial && len(mine) == 0 { // the row has left the run's part of the source since it was found
 			t.result.Outside += int64(len(theirs))
 			theirs = nil

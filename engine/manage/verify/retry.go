@@ -15,14 +15,16 @@ import (
 )
 
 var (
+	errNotInVersion = errors.New("the job has changed since the run, and does not find this row in its source; discard it")
 	errNotFromSink  = errors.New("only rows that a database has refused can be retried; correct this one in the source, and copy it again")
 	errOtherVersion = errors.New("the target has another row with this key, which may be newer; discard this one, or delete that row first")
 )
 
 // Retry writes rejected rows, the newest first, to their targets, and returns by ID why it has not written the others. It never replaces a
 // row by an older version: if source and target are tables with a key, it copies the source's present row as Repair does, and otherwise it
-// adds only rows that the source still has and the target lacks.
-func Retry(ctx context.Context, p *plan.Plan, common plugin.Job, build Build, rows []rejected.Row) (map[string]error, error) {
+// adds only rows that the source still has and the target lacks. edited indicates that p is a later version than the one that has
+// rejected the rows.
+func Retry(ctx context.Context, p *plan.Plan, common plugin.Job, build Build, rows []rejected.Row, edited bool) (map[string]error, error) {
 	c := &Comparison{plan: p, common: common}
 	problems := map[string]error{}
 	if !slices.ContainsFunc(rows, func(r rejected.Row) bool { return r.Values != nil }) {
@@ -36,6 +38,9 @@ func Retry(ctx context.Context, p *plan.Plan, common plugin.Job, build Build, ro
 		t := c.targetOf(row)
 		if t == nil {
 			problems[row.ID] = errNotFromSink
+			if edited && row.Values != nil {
+				problems[row.ID] = errNotInVersion
+			}
 			continue
 		}
 		b, missing, err := c.decode(ctx, t, row)
@@ -57,6 +62,7 @@ func Retry(ctx context.Context, p *plan.Plan, common plugin.Job, build Build, ro
 		t.active = false
 	}
 	for t, rows := range byTarget {
+		t.table.absent = map[uint64]bool{}
 		write := c.replay
 		if c.rereads(t) {
 			write = c.refresh
@@ -64,6 +70,12 @@ func Retry(ctx context.Context, p *plan.Plan, common plugin.Job, build Build, ro
 		if err := write(ctx, t, rows, problems); err != nil {
 			for _, r := range rows {
 				problems[r.id] = err
+			}
+		}
+		for _, r := range rows { // a new filter or a masked key must not pass for a deletion in the source
+			isDeletion := r.kind == record.Delete || r.kind == record.UpdateBefore
+			if edited && t.table.absent[r.key] && !isDeletion {
+				problems[r.id] = cmp.Or(problems[r.id], errNotInVersion)
 			}
 		}
 	}

@@ -61,6 +61,8 @@ type Table struct {
 	shiftedKey       error // why rows cannot be repaired, see noteShiftedKey
 	respelledKey     bool  // a key of one side does not find its row in the other, see compareParsedTexts
 	unreadable       error // why the last row was rejected, in any round
+
+	absent map[uint64]bool // in a retry: the keys that the source lacked when they were last read
 }
 
 // side is the source or the target.

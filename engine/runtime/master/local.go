@@ -103,7 +103,7 @@ func (l *Local) Start(ctx context.Context, p *plan.Plan, job state.Job, restore 
 		restore:      restore,
 		began:        time.Now(),
 		budget:       task.JobBudget(p.Env),
-		badRows:      task.NewBadRows(p.Env.Dirty, l.Log, l.Blobs, job.ID),
+		badRows:      task.NewBadRows(p, l.Log, l.Jobs, l.Blobs, job.ID),
 		keys:         account.NewKeySets(),
 		attempts:     map[int]*task.Attempt{},
 		lastCounters: map[int]map[string]int64{},

@@ -181,6 +181,7 @@ func (s *Service) doForRun(ctx context.Context, r Request) (out Result, err erro
 			row.Values = nil
 		}
 		row.JobID = r.JobID
+		row.Target = ""
 		if problems[row.ID] != nil {
 			row.Reason = secret.Conceal(problems[row.ID].Error())
 			row.Message = ""
@@ -198,7 +199,8 @@ func (s *Service) doForRun(ctx context.Context, r Request) (out Result, err erro
 		return out, nil
 	}
 	ctx = context.WithoutCancel(ctx)
-	if err := remove(ctx, s.Blobs, r.JobID, objects, done); err != nil || r.Action != "retry" {
+	isDone := func(row Row) bool { return done[row.ID] }
+	if err := remove(ctx, s.Blobs, r.JobID, objects, isDone); err != nil || r.Action != "retry" {
 		return out, err
 	}
 	return out, s.reportRetry(ctx, r.JobID, objects, done) // after remove, so that no row counts twice

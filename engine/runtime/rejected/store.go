@@ -3,8 +3,9 @@
 // Start reading at [Writer.Add] in writer.go, which tasks call, and then at [Service.DoHere] in service.go, which
 // serves people. store.go has the stored format, and causes.go groups rows for the console.
 //
-// A row must never be deleted unless it was written to its target, discarded on request, or is older than [MaxAge]. No
-// row is shown, retried or discarded before the audit log has recorded the request.
+// A row must never be deleted unless its key was written to its target, a later run keeps it ([Earlier]), it was discarded on
+// request, or it is older than [MaxAge]. No row is shown, retried or discarded before the audit log has
+// recorded the request.
 package rejected
 
 import (
@@ -56,6 +57,8 @@ type Row struct {
 	Attempt int64 `json:"attempt,omitempty"`
 	// Key names the columns of the row's key.
 	Key []string `json:"key,omitempty"`
+	// Target is a digest of where a sink of a batch run would have written the row; not in lists.
+	Target string `json:"target,omitempty" jsonschema:"-"`
 	// Message is Reason without its place and advice, if that is shorter.
 	Message string `json:"message,omitempty"`
 	// Statement is SQL after which the target accepts the row.
@@ -114,11 +117,11 @@ func read(ctx context.Context, blobs storage.Store, jobID string) ([]object, err
 	return out, errors.Join(err, reads.Wait())
 }
 
-// remove deletes rows by their ID. It writes the others before it deletes their object, so a crash loses none.
-func remove(ctx context.Context, blobs storage.Store, jobID string, objects []object, ids map[string]bool) error {
+// remove deletes the selected rows. It writes the others before it deletes their object, so a crash loses none.
+func remove(ctx context.Context, blobs storage.Store, jobID string, objects []object, selected func(Row) bool) error {
 	var outdated []string
 	for _, o := range objects {
-		rest := slices.DeleteFunc(slices.Clone(o.rows), func(r Row) bool { return ids[r.ID] })
+		rest := slices.DeleteFunc(slices.Clone(o.rows), selected)
 		if len(rest) == len(o.rows) {
 			continue
 		}

@@ -35,6 +35,7 @@ type Writer struct {
 	// Durable stores each row at once: a ledger may pass a row before the next checkpoint, and a restart does not read
 	// it again.
 	Durable bool
+	Earlier *Earlier // may be nil
 
 	mu          sync.Mutex
 	pending     []Row
@@ -53,8 +54,14 @@ const (
 var columnName = lazyregexp.New(
 	`(?i)\b(?:column|field) (?:["']([^"']+)["']|([^\s:,]+)[:,])|NULL constraint failed: \S+\.(\S+)`)
 
-// Add keeps a row that a task has rejected, with the names of its key columns. After an error, the row is not kept.
-func (w *Writer) Add(ctx context.Context, task plugin.Task, dirty plugin.DirtyRow, key []string) error {
+// Place is Row.Key and Row.Target.
+type Place struct {
+	Key    []string
+	Target string
+}
+
+// Add keeps a row that a task has rejected. After an error, the row is not kept.
+func (w *Writer) Add(ctx context.Context, task plugin.Task, dirty plugin.DirtyRow, place Place) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	now := task.Now()
@@ -64,13 +71,14 @@ func (w *Writer) Add(ctx context.Context, task plugin.Task, dirty plugin.DirtyRo
 		w.recount(ctx)
 		w.counted = task.Now()
 	}
+	if w.Earlier.hasRowsOf(task.Pipeline, dirty.Table) {
+		w.Earlier.reject(rowOf(task, dirty, place, 0), false)
+	}
 	if w.rows >= MaxRows || w.bytes+size > MaxBytes {
 		return ErrFull
 	}
 	w.last = max(now.UnixMicro(), w.last+1)
-	row := rowOf(task, dirty, w.last)
-	row.Key = key
-	w.pending = append(w.pending, row)
+	w.pending = append(w.pending, rowOf(task, dirty, place, w.last))
 	w.rows++
 	w.bytes += size
 	if w.Durable {
@@ -83,7 +91,7 @@ func (w *Writer) Add(ctx context.Context, task plugin.Task, dirty plugin.DirtyRo
 	return nil
 }
 
-func rowOf(task plugin.Task, dirty plugin.DirtyRow, order int64) Row {
+func rowOf(task plugin.Task, dirty plugin.DirtyRow, place Place, order int64) Row {
 	origin := fmt.Appendf(nil, "%d %q %q %q %d %s",
 		task.Pipeline, task.Action, dirty.Table, dirty.Split, dirty.At.Rows, dirty.Raw)
 	id := sha256.Sum256(origin)
@@ -98,6 +106,8 @@ func rowOf(task plugin.Task, dirty plugin.DirtyRow, order int64) Row {
 		Attempt:  task.Attempt,
 		Action:   task.Action,
 		Values:   dirty.Values,
+		Key:      place.Key,
+		Target:   place.Target,
 	}
 	if len(row.Values) > 0 && record.RowKind(row.Values[0]) == record.Delete {
 		row.Text = "DELETE " + row.Text
@@ -172,6 +182,9 @@ func (w *Writer) flush(ctx context.Context) error {
 	defer cancel()
 	if err := put(ctx, w.Blobs, w.JobID, w.pending); err != nil {
 		return fmt.Errorf("store %d rejected rows: %w", len(w.pending), err)
+	}
+	for _, row := range w.pending {
+		w.Earlier.reject(row, true)
 	}
 	w.pending = nil
 	return nil

@@ -19,6 +19,7 @@ func (pc *PipelineCoordinator) endRun(ctx context.Context) (err error) {
 	}
 	pc.finishSinks(ctx)
 	pc.acknowledgeEnd(ctx)
+	pc.closeEarlierRows(ctx)
 	left, err := pc.cfg.Revision.Finish(ctx)
 	if err == nil {
 		err = account.CheckStrict(pc.cfg.Plan.Env, left)

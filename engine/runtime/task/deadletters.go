@@ -13,6 +13,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/db/state"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
@@ -73,12 +74,16 @@ func tooManyRejected(count, limit int64) *advice.Message {
 }
 
 // NewBadRows returns the BadRows of a job that keeps them in blobs.
-func NewBadRows(budget plan.Dirty, log *slog.Logger, blobs storage.Store, jobID string) *BadRows {
-	return &BadRows{Budget: budget, Log: log, Kept: &rejected.Writer{Blobs: blobs, JobID: jobID, Durable: budget.KeepAll}}
+func NewBadRows(p *plan.Plan, log *slog.Logger, jobs *state.Jobs, blobs storage.Store, jobID string) *BadRows {
+	kept := &rejected.Writer{Blobs: blobs, JobID: jobID, Durable: p.Env.Dirty.KeepAll}
+	if !p.Env.Streaming {
+		kept.Earlier = &rejected.Earlier{Jobs: jobs, Blobs: blobs, JobID: jobID}
+	}
+	return &BadRows{Budget: p.Env.Dirty, Log: log, Kept: kept}
 }
 
 // keep stores a row that Add has allowed. If that fails, it counts the row, or returns an error with env.dirty.keep-all.
-func (b *BadRows) keep(ctx context.Context, t plugin.Task, row plugin.DirtyRow, key []string, counter *Counter) error {
+func (b *BadRows) keep(ctx context.Context, t plugin.Task, row plugin.DirtyRow, key rejected.Place, counter *Counter) error {
 	if b.Kept == nil {
 		return nil
 	}
@@ -97,47 +102,47 @@ func (b *BadRows) keep(ctx context.Context, t plugin.Task, row plugin.DirtyRow, 
 	return nil
 }
 
-// rejectedKeys remembers the result of keyColumns for each table, because a job may reject millions of rows.
+// rejectedKeys remembers the result of rejectedPlace for each table, because a job may reject millions of rows.
 type rejectedKeys struct {
 	pipeline *plan.Pipeline
 	action   string
 	byTable  sync.Map
 }
 
-func (k *rejectedKeys) of(table string) []string {
+func (k *rejectedKeys) of(table string) rejected.Place {
 	key, known := k.byTable.Load(table)
 	if !known {
-		key = keyColumns(k.pipeline, k.action, table)
+		key = rejectedPlace(k.pipeline, k.action, table)
 		k.byTable.Store(table, key)
 	}
-	return key.([]string)
+	return key.(rejected.Place)
 }
 
-// keyColumns returns the key of the rows that an action rejects: the one by which a sink finds them, or else the source's.
-func keyColumns(p *plan.Pipeline, action, table string) []string {
+// rejectedPlace describes the rows that an action rejects. Their key is the one by which a sink finds them, or else the source's.
+func rejectedPlace(p *plan.Pipeline, action, table string) (place rejected.Place) {
 	for _, sink := range p.Sinks {
 		at := slices.IndexFunc(sink.Tables, func(t plan.SinkTable) bool { return t.Table == table })
 		if sink.Action != action || at < 0 {
 			continue
 		}
+		place.Target = rejectedTarget(&sink.Tables[at])
 		keyed := sink.Tables[at].KeyedSink
 		if keyed == nil || len(keyed.Key()) == 0 {
 			break
 		}
-		var names []string
 		for i, column := range sink.Tables[at].Schema.Columns {
 			if slices.Contains(keyed.Key(), i) {
-				names = append(names, column.Name)
+				place.Key = append(place.Key, column.Name)
 			}
 		}
-		return names
+		return place
 	}
 	for _, t := range p.Source.Tables {
 		if t.Table() == table && t.PrimaryKey != nil {
-			return t.PrimaryKey.Columns
+			place.Key = t.PrimaryKey.Columns
 		}
 	}
-	return nil
+	return place
 }
 
 // flush stores the kept rows that are still in memory.
@@ -147,6 +152,9 @@ func (b *BadRows) flush(ctx context.Context) {
 	}
 	if err := b.Kept.Flush(ctx); err != nil {
 		b.Log.Warn("rejected rows are not stored yet, and are lost if the task ends", "error", err)
+	}
+	if b.Kept.Earlier != nil {
+		warnOfOpenRows(b.Log, b.Kept.Earlier.Note(ctx))
 	}
 }
 

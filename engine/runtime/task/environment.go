@@ -18,6 +18,7 @@ import (
 	"seikan/engine/runtime/cutover"
 	"seikan/engine/runtime/fault"
 	"seikan/engine/runtime/hazard"
+	"seikan/engine/runtime/rejected"
 	"seikan/engine/runtime/revision"
 	"seikan/storage"
 )
@@ -54,6 +55,7 @@ type CoordinatorConfig struct {
 	AcceptSchemas func(ctx context.Context, keptCursors bool) error
 	// Delivered remembers what the job delivers, for a source that reads only what is new; else nil.
 	Delivered *incremental.List
+	earlier   *rejected.Earlier // may be nil
 	// Keys is SubtaskConfig.Keys, for an Attempt.
 	Keys *account.KeySets
 	// Claim is state.Notes.Claim.
@@ -116,6 +118,7 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 		},
 		Completed: func(ctx context.Context, newest int64) { retention.Prune(ctx, t.JobID, t.Pipeline, newest) },
 	}
+	cfg.earlier = &rejected.Earlier{Jobs: e.Jobs, Blobs: e.Blobs, JobID: t.JobID}
 	cfg.Task.Notes = e.Jobs.Notes(t.JobID)
 	cfg.Claim = e.Jobs.Notes(t.JobID).Claim
 	cfg.Task.Prepared = preparedBefore(e.Jobs, cfg.Pipeline, t)

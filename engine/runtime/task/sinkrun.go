@@ -171,6 +171,7 @@ func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 // writeRows gives a batch to the writer of a table, and counts the rows that it takes.
 func (r *sinkRunner) writeRows(ctx context.Context, t *sinkTable, b *record.Batch) error {
 	g := t.group
+	t.earlier.Observe(b)
 	newBefore := g.newRows()
 	rows := int64(b.Rows())
 	if err := g.Writer.Write(ctx, t.index, b); err != nil {
@@ -234,6 +235,7 @@ func (r *sinkRunner) prepareGroup(ctx context.Context, g *groupWriter, b record.
 	cfg := &r.subtask.cfg
 	held := r.storedRows(g, b.Checkpoint)
 	for i, t := range g.tables {
+		t.earlier.Prepared()
 		identity := checkpoint.WriterState{Sink: r.index, Table: t.name, Subtask: cfg.Task.Subtask, Replica: r.replica}
 		if state := prepared[i].Writer; state.Version != 0 || len(state.Data) > 0 {
 			entry := identity

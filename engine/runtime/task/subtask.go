@@ -176,7 +176,7 @@ func (c *Subtask) Run(ctx context.Context) (err error) {
 	}
 	c.activity.Store("idle")
 	group, ctx := errgroup.WithContext(ctx)
-	defer c.cfg.Bad.flush(context.WithoutCancel(ctx))
+	defer func() { c.endRejecting(context.WithoutCancel(ctx), err) }()
 	defer interruptWhenStuck(ctx, c.interrupt)()
 	defer func() {
 		if e := c.close(); e != nil && err == nil {

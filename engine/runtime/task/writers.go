@@ -10,6 +10,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/runtime/account"
+	"seikan/engine/runtime/rejected"
 )
 
 var errStreamedState = errors.New("the checkpoint has streamed state of this sink, which this version cannot restore")
@@ -30,6 +31,7 @@ type sinkTable struct {
 	position int // in the tables of the sink
 	counter  *Counter
 	observed account.Observed
+	earlier  rejected.Watch
 	adjuster *Adjuster // nil with the default options
 
 	unwritten int64        // rows that the writer has taken and that are not counted yet

@@ -111,7 +111,7 @@ func (w *Worker) makePlan(ctx context.Context, p *sharedPlan, jobID string) erro
 	p.plan = built
 	if p.budget == nil {
 		p.budget = task.JobBudget(built.Env)
-		p.badRows = task.NewBadRows(built.Env.Dirty, log, w.cfg.Blobs, jobID)
+		p.badRows = task.NewBadRows(built, log, w.cfg.Jobs, w.cfg.Blobs, jobID)
 		p.keys = account.NewKeySets()
 	}
 	return nil
