@@ -56,10 +56,10 @@ func (d secondDay) awaitRows(p *process) {
 	p.waitFor("a row", func() bool { return d.query("out.db", "SELECT count(*) > 0 FROM a") == "1" })
 }
 
-// runSaved starts the job after a number of runs, and waits for the new run and, unless the target upserts, the resumed one.
-func (d secondDay) runSaved(node *process, runs int, upserts bool) {
+// runSaved starts the job after a number of runs, and waits for the new run and, unless it comes alone, the resumed one.
+func (d secondDay) runSaved(node *process, runs int, alone bool) {
 	d.output(0, "job", "run", "j")
-	if !upserts {
+	if !alone {
 		runs++
 	}
 	d.ended(node, runs+1)
@@ -94,7 +94,13 @@ func TestP16ASavedJobRecoversAfterACancel(t *testing.T) {
 		d.ended(node, 1)
 		d.execute("in.db", "INSERT INTO a VALUES (0, 1, 301)")
 		d.save("", "x")
-		d.runSaved(node, 1, upserts)
+		d.runSaved(node, 1, true)
+		if !upserts {
+			d.says(0, "job forget", "job", "show", "j")
+			d.execute("out.db", "DELETE FROM a")
+			d.output(0, "job", "forget", "j")
+			d.runSaved(node, 2, true)
+		}
 		d.expect("out.db", countsOfA, "301 301")
 	})
 }

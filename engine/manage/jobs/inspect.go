@@ -143,7 +143,7 @@ var errOutdated = errors.New("the job's definition of this table has changed sin
 // version. Any other job leaves out the tables that its newest run defines differently.
 func (s *Service) Retry(ctx context.Context, with Subject, jobID string, rows []rejected.Row) (map[string]error, error) {
 	if s.Cluster != nil {
-		saved, err := savedjob.Lineage{Jobs: s.State}.SavedVersion(ctx, jobID)
+		saved, err := savedjob.Lineage{Jobs: s.State}.SavedVersion(ctx, jobID, with.File)
 		if err != nil {
 			return nil, err
 		}

@@ -34,9 +34,8 @@ func (l Lineage) storedRun(ctx context.Context, jobID string) (state.Job, *job.F
 	return run, file, err
 }
 
-// newestRun returns the last run of the job to which a run with this identity belongs.
-func (l Lineage) newestRun(ctx context.Context, run state.Job, name, path string) (state.Job, error) {
-	template := nameTemplate(l.Plan.File())
+// newestRun returns the last run of the job to which a run with this identity and this nameTemplate belongs.
+func (l Lineage) newestRun(ctx context.Context, run state.Job, name, path, template string) (state.Job, error) {
 	if template == "" || name == "" {
 		last, err := l.Jobs.SameJob(ctx, name, path, 1)
 		if err != nil || len(last) == 0 {

@@ -9,6 +9,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/foundation/keyring"
 	"seikan/engine/jobfile/change"
+	"seikan/engine/jobfile/job"
 	"seikan/engine/plan"
 )
 
@@ -34,7 +35,7 @@ type SinkTable struct {
 
 // OutdatedTargets returns the targets of a run that the present version does not write alike.
 func (l Lineage) OutdatedTargets(ctx context.Context, jobID string) (map[SinkTable]bool, error) {
-	later, saved, err := l.laterVersion(ctx, jobID)
+	later, saved, err := l.laterVersion(ctx, jobID, l.Plan.File())
 	if err != nil || later == nil {
 		return nil, err
 	}
@@ -60,8 +61,8 @@ func (l Lineage) OutdatedTargets(ctx context.Context, jobID string) (map[SinkTab
 }
 
 // SavedVersion returns the saved file that has replaced that of a run, with the run's parameters, or nil. It needs only Jobs.
-func (l Lineage) SavedVersion(ctx context.Context, jobID string) (*state.Job, error) {
-	later, saved, err := l.laterVersion(ctx, jobID)
+func (l Lineage) SavedVersion(ctx context.Context, jobID string, ofRun *job.File) (*state.Job, error) {
+	later, saved, err := l.laterVersion(ctx, jobID, ofRun)
 	if !saved {
 		return nil, err
 	}
@@ -74,7 +75,7 @@ func hasMasks(v change.Version) bool {
 }
 
 // laterVersion returns the file that has replaced that of a run, or nil: the saved one, or else that of the newest run.
-func (l Lineage) laterVersion(ctx context.Context, jobID string) (later *state.Job, saved bool, _ error) {
+func (l Lineage) laterVersion(ctx context.Context, jobID string, ofRun *job.File) (later *state.Job, saved bool, _ error) {
 	run, err := l.Jobs.Job(ctx, jobID)
 	if err != nil {
 		return nil, false, err
@@ -83,7 +84,7 @@ func (l Lineage) laterVersion(ctx context.Context, jobID string) (later *state.J
 	if err != nil || name+path == "" {
 		return nil, false, err
 	}
-	newest, err := l.newestRun(ctx, run, name, path)
+	newest, err := l.newestRun(ctx, run, name, path, nameTemplate(ofRun))
 	if err != nil {
 		return nil, false, err
 	}

@@ -35,7 +35,7 @@ func NextStart(ctx context.Context, jobs *state.Jobs, blobs storage.Store, same 
 	if err != nil || run.ID == "" {
 		return Recovery{}, err
 	}
-	if facts.Exact, err = keepsPosition(ctx, jobs, run, file); err != nil {
+	if facts.Exact, err = keepsPosition(run, file); err != nil {
 		return Recovery{}, err
 	}
 	return Recovery{Run: run, way: recovery.Decide(recovery.NextStart, facts)}, nil
@@ -71,22 +71,15 @@ func lastSuccess(ctx context.Context, jobs *state.Jobs, same Identity) (began ti
 }
 
 // keepsPosition reports whether a run can continue from where it has ended, with a file.
-func keepsPosition(ctx context.Context, jobs *state.Jobs, run state.Job, file *job.File) (bool, error) {
+func keepsPosition(run state.Job, file *job.File) (bool, error) {
+	if run.Status == state.Canceled { // its checkpoints are deleted, and a ledger does not know the splits of a new plan
+		return false, nil
+	}
 	before, err := ParseStored(run, nil)
-	if err != nil || len(Misfits(before, cmp.Or(file, before))) > 0 {
-		return false, err
-	}
-	if run.Status != state.Canceled {
-		return true, nil
-	}
-	// A cancel deletes the checkpoints, so only ledgers in the targets know the position.
-	h, err := ReadHistory(ctx, jobs, run.ID)
 	if err != nil {
 		return false, err
 	}
-	var r Restore
-	r.addRewrittenSinks(before, priorProgress{rows: true, committed: h.mayHaveCheckpointAfter(nil)}, lastPlan(h))
-	return len(r.Repeats) == 0, nil
+	return len(Misfits(before, cmp.Or(file, before))) == 0, nil
 }
 
 // HoldsUpItsJob reports whether no new run of a job can start before this one is resumed. Its record must then be kept.
