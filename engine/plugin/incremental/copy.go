@@ -138,6 +138,15 @@ func HasCopy(ctx context.Context, jobs *state.Jobs, name, file string) (bool, er
 	return len(content(copied)) > 0, err
 }
 
+// deleteCopy deletes the copy of a list that has moved to another folder.
+func deleteCopy(ctx context.Context, jobs *state.Jobs, folder string) error {
+	copied, err := jobs.DeliveredCopies(ctx, folder)
+	if err != nil && !errors.Is(err, state.ErrUpgrading) {
+		return err
+	}
+	return jobs.DeleteDeliveredCopies(ctx, copied...)
+}
+
 // erase deletes a list and its copy, and records in both places that this was intended.
 func (l *List) erase(ctx context.Context, v inventory) error {
 	if v.canCopy {

@@ -33,6 +33,9 @@ func MaskName(ctx context.Context, jobs *state.Jobs, blobs storage.Store, name s
 	}
 	// The old list goes first: if it outlived the rows, a later call would copy it over newer claims.
 	if len(old) > 0 {
+		if err := deleteCopy(ctx, jobs, folderOf(name, "")); err != nil {
+			return false, err
+		}
 		if err := blobs.Delete(ctx, old...); err != nil {
 			return false, err
 		}
