@@ -2,6 +2,7 @@ package incremental
 
 import (
 	"context"
+	"log/slog"
 	"math"
 	"time"
 
@@ -17,7 +18,10 @@ import (
 func Interrupted(
 	ctx context.Context, jobs *state.Jobs, blobs storage.Store, name, file string, after time.Time,
 ) (state.Job, recovery.Facts, error) {
-	l := List{Jobs: jobs, Blobs: blobs, folder: folderOf(name, file)}
+	l := List{Jobs: jobs, Blobs: blobs, Log: slog.New(slog.DiscardHandler), folder: folderOf(name, file)}
+	if err := l.reconcile(ctx); err != nil { // the claims may be lost; the run reports that
+		return state.Job{}, recovery.Facts{}, err
+	}
 	r, err := l.findInterrupted(ctx, after)
 	return r.job, r.facts, err
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+	"time"
 
 	"seikan/db/state"
 )
@@ -114,5 +115,17 @@ func TestAListWithoutACopy(t *testing.T) {
 				t.Errorf("known: %v, error: %v", known, err)
 			}
 		})
+	}
+}
+
+func TestAnInterruptedRunIsFoundAfterALoss(t *testing.T) {
+	j := newJob(t)
+	j.list.KeepsCopy = true
+	l := j.begun("1", "t a")
+	j.claims(l, "x")
+	j.ends(l, state.Failed)
+	j.noError(l.Blobs.Delete(t.Context(), j.objects()...))
+	if found, _, err := Interrupted(t.Context(), l.Jobs, l.Blobs, "sales", "", time.Time{}); err != nil || found.ID != "1" {
+		t.Errorf("found %q: %v", found.ID, err)
 	}
 }
