@@ -110,7 +110,6 @@ test('a scheduled job warns of a filter with gaps, and lists a failed period unt
   await page.getByRole('link', { name: 'Some periods were missed' }).click()
   await page.locator('.missed-periods').getByText('Failed').waitFor()
   await check()
-  await page.screenshot({ path: '/tmp/gaps.png' })
   db.psql('ALTER TABLE loaded DROP CONSTRAINT broken')
   await click('Run period…')
   await click('Run job')

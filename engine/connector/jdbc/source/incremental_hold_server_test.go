@@ -23,11 +23,13 @@ func TestATimeCursorDoesNotPassAnOpenTransaction(t *testing.T) {
 			unprivileged := env[prefix+"_JDBC_URL"] + "?user=reader&password=pw"
 			setup := []string{"CREATE TABLE t (id int PRIMARY KEY, instant timestamp NULL DEFAULT now(), wall datetime(6) DEFAULT now(6))",
 				"CREATE USER reader IDENTIFIED BY 'pw'"}
-			zone, identify, analyze := "SET time_zone = '-08:00'", "SELECT CONNECTION_ID()", "ANALYZE TABLE t"
+			zone, identify := "SET time_zone = '-08:00'", "SELECT CONNECTION_ID()"
+			analyze := "ANALYZE TABLE t"
 			if part == "postgres" {
 				setup = []string{"CREATE TABLE t (id int PRIMARY KEY, instant timestamptz DEFAULT now(), wall timestamp DEFAULT now())",
 					"CREATE USER reader PASSWORD 'pw'"}
-				zone, identify, analyze = "SET TIME ZONE -8", "SELECT pg_backend_pid()", "ANALYZE t"
+				zone, identify = "SET TIME ZONE -8", "SELECT pg_backend_pid()"
+				analyze = "ANALYZE t"
 			}
 			jdbctest.Exec(t, db, append(setup, "GRANT SELECT ON t TO reader", "INSERT INTO t VALUES (1, '2020-01-01', '2020-01-01')")...)
 			slow, session := beginIn(t, db, zone, "INSERT INTO t (id) VALUES (2)"), ""

@@ -49,7 +49,7 @@ export function Warnings({ trial: { job, result, check } }: { trial: Trial }) {
         </Warning>
       )}
       {findings.map(({ message, statement, certain, leaves_gaps }) => (
-        <Warning key={message} icon={TriangleAlertIcon} title={leaves_gaps ? t('leavesGaps') : t(certain ? 'wouldFail' : 'mayFail')}>
+        <Warning key={message} icon={TriangleAlertIcon} title={leaves_gaps ? t('filterGaps') : t(certain ? 'wouldFail' : 'mayFail')}>
           <p className="refusal">{message}</p>
           {statement && <Command text={`${statement};`} />}
         </Warning>

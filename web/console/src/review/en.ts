@@ -105,7 +105,7 @@ export default {
   old_unplanned: 'The version that last ran can’t be planned, so the job keeps its position or cursor.',
   unknown_writer: 'The job’s state doesn’t say which version wrote it, so the job keeps its position or cursor.',
   start_refused: 'The job’s next start will be refused',
-  leavesGaps: 'The filter leaves gaps between runs',
+  filterGaps: 'The filter leaves gaps between runs',
   mayFail: 'The next run may fail',
   nowExactlyOnce: 'Rows will reach {{sink}} exactly once',
   nowAtLeastOnce: 'Rows will reach {{sink}} at least once instead of exactly once',

@@ -101,7 +101,7 @@ export default {
   old_unplanned: '上次运行的版本无法生成执行计划，因此作业保留位点或游标。',
   unknown_writer: '作业状态未记录由哪个版本写入，因此作业保留位点或游标。',
   start_refused: '作业的下次启动将被拒绝',
-  leavesGaps: '过滤条件会在两次运行之间遗漏数据',
+  filterGaps: '过滤条件会在两次运行之间遗漏数据',
   mayFail: '下次运行可能失败',
   nowExactlyOnce: '数据将精确一次写入 {{sink}}',
   nowAtLeastOnce: '写入 {{sink}} 的保证将从精确一次变为至少一次',

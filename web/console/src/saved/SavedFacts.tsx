@@ -57,9 +57,10 @@ export function SavedNotes({ job, shown }: { job: SavedDetails; shown?: string }
       {notes.length > 0 && <p className="meta">{notes}</p>}
       {job.problem && <div className="failed start-problem">{job.problem}</div>}
       {job.filter_leaves_gaps && (
-        <p className="waiting start-problem">
-          {t('filterLeavesGaps')} <Link to={editPath(job.name, { step: 'tables' })}>{t('filterByPeriod')}</Link>
-        </p>
+        <div className="start-problem">
+          <p className="waiting">{t('filterLeavesGaps')}</p>
+          <Link to={editPath(job.name, { step: 'tables' })}>{t('filterByPeriod')}</Link>
+        </div>
       )}
     </>
   )
