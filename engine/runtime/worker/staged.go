@@ -94,7 +94,7 @@ func (w *Worker) clear(ctx context.Context, p state.Pipeline) error {
 	}
 	pipeline := built.Pipelines[p.ID-1]
 	retention := checkpoint.Retention{Jobs: w.cfg.Jobs, Blobs: w.cfg.Blobs, Log: log}
-	if built.SavesProgress(clearCtx, pipeline) {
+	if pipeline.Source != nil && built.SavesProgress(clearCtx, pipeline) {
 		if err := retention.DiscardProvisional(clearCtx, p.JobID, pipeline.ID, p.Attempt); err != nil {
 			return err
 		}
