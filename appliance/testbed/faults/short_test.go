@@ -3,6 +3,7 @@
 package faults
 
 import (
+	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -21,7 +22,7 @@ source { FakeSource { row.num = 1, schema { fields { id = bigint } } } }
 sink { Assert { rules { row_rules = [ { rule_type = MIN_ROW, rule_value = 1 }, { rule_type = MAX_ROW, rule_value = 1 } ] } } }
 `
 
-// room is how much each metric of a node may grow between the first and the second half of the jobs,
+// room is how much each metric of a node may grow in a round of jobs,
 // independent of their number. Nodes connect to each other on demand, which takes about 14 goroutines and 2
 // descriptors per pair.
 var room = map[string]float64{
@@ -31,10 +32,14 @@ var room = map[string]float64{
 	"process_resident_memory_bytes": 64 << 20,
 }
 
+// leakRounds is in how many rounds in a row a metric must exceed its room. A single step is no leak: a node that becomes the master
+// gains about 60 goroutines and 18 descriptors.
+const leakRounds = 2
+
 // TestShortJobsLeaveNothingBehind runs many short jobs in sequence. (P5)
 func TestShortJobsLeaveNothingBehind(t *testing.T) {
 	t.Parallel()
-	jobs := seeds.Count(120, 10_000) // each half has more jobs than there is room for goroutines
+	jobs := seeds.Count(120, 10_000) // each round has more jobs than there is room for goroutines
 	c := testbed.StartCluster(t, 3, calm())
 	var took []time.Duration
 	run := func(n int) {
@@ -55,21 +60,39 @@ func TestShortJobsLeaveNothingBehind(t *testing.T) {
 	}
 	run(jobs / 2)
 	before, stacksBefore := measure()
-	run(jobs / 2)
-	after, stacksAfter := measure()
-	t.Logf("measured: one-row job, submit to FINISHED: %v of the first half, %v of the second", median(took[:jobs/2]), median(took[jobs/2:]))
-	for i := range before {
-		for _, name := range names {
-			t.Logf("measured: node %d, %s: %.0f, then %.0f", i, name, before[i][name], after[i][name])
-			if after[i][name] <= before[i][name]+room[name] {
-				continue
-			}
-			t.Errorf("node %d: %s grew from %.0f to %.0f in %d jobs", i, name, before[i][name], after[i][name], jobs/2)
-			for s, count := range stacksAfter[i] {
-				if more := count - stacksBefore[i][s]; more > 1 {
-					t.Logf("%d more goroutines at %s", more, s)
+	grownRounds := map[string]int{}
+	for round := 1; round <= leakRounds; round++ {
+		run(jobs / 2)
+		after, stacksAfter := measure()
+		var growing []string
+		for i := range before {
+			for _, name := range names {
+				metric := fmt.Sprintf("node %d, %s", i, name)
+				t.Logf("measured: %s: %.0f, then %.0f", metric, before[i][name], after[i][name])
+				if after[i][name] > before[i][name]+room[name] {
+					grownRounds[metric]++
+				}
+				if grownRounds[metric] == round {
+					growing = append(growing, metric)
+					logNewGoroutines(t, stacksBefore[i], stacksAfter[i])
 				}
 			}
+		}
+		if len(growing) == 0 {
+			break
+		}
+		if round == leakRounds {
+			t.Errorf("grown in each of %d rounds of %d jobs: %q", leakRounds, jobs/2, growing)
+		}
+		before, stacksBefore = after, stacksAfter
+	}
+	t.Logf("measured: one-row job, submit to FINISHED: %v at first, %v later", median(took[:jobs/2]), median(took[jobs/2:]))
+}
+
+func logNewGoroutines(t *testing.T, before, after map[string]int) {
+	for location, count := range after {
+		if more := count - before[location]; more > 1 {
+			t.Logf("%d more goroutines at %s", more, location)
 		}
 	}
 }
