@@ -17,7 +17,7 @@ export CGO_CFLAGS := -Os
 # appliance/testbed/stage/stages.go has the packages, servers and flags of each stage. TESTFLAGS are more flags for go test.
 STAGE := go run ./appliance/testbed/stage
 # What make test leaves out: make NAME-test runs one, .ci/run all.
-STAGES := race databases cdc kafka files connectors models releases sqlclients processes faults browser packages
+STAGES := race databases cdc kafka files connectors models releases sqlclients processes faults lifecycle browser packages
 DESCRIBE := awk -F ':.*\#\# ' '{printf "  make %-16s %s\n", $$1, $$2}'
 
 .DEFAULT_GOAL := help
@@ -57,6 +57,7 @@ releases-test: ## what the releases stored and offered still works
 sqlclients-test: ## rqlite's clients, psql, DuckDB and others query a node's history
 processes-test: ## jobs and clusters of real processes, killed and restored
 faults-test: ## clusters in network namespaces, under every fault once
+lifecycle-test: ## seeded jobs and sequences of events, judged by a model
 $(filter-out browser-test packages-test,$(STAGES:=-test)):
 	@$(STAGE) $(@:-test=) $(TESTFLAGS)
 

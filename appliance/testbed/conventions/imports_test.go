@@ -34,6 +34,7 @@ var selfContained = map[string][]string{
 	"engine/record/javacompat/regex":       nil,
 	"engine/record/javacompat/datepattern": nil,
 	"engine/record/textvalue":              {"engine/foundation/advice", "engine/jobfile/option", "engine/jobfile/conf", "engine/record"},
+	"appliance/testbed/lifecycle/model":    nil,
 	"engine/plugin/connpool":               nil,
 	"engine/plugin/pathguard":              nil,
 	"engine/format/codec":                  {"engine/format/codec", "engine/record"},

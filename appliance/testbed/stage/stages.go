@@ -50,5 +50,6 @@ var stages = map[string]stage{
 	"sqlclients": {servers: []string{"sqlclients"}, flags: []string{"-parallel=8"}},
 	"processes":  {flags: []string{"-parallel=6"}},
 	"faults":     {flags: []string{"-parallel=6"}},
+	"lifecycle":  {servers: []string{"postgres", "kafka", "clickhouse", "mongodb", "redis", "s3", "lakereaders"}, flags: []string{"-parallel=12"}},
 	"packages":   {packages: []string{"./packaging/test"}, servers: []string{"containers", "postgres", "mysql"}, flags: []string{"-parallel=6"}},
 }

@@ -1,0 +1,171 @@
+// Package model predicts what a job's targets may contain, by the five rules of web/docs/how-seikan-works.md and the rule of
+// recovery. Start at [Model.Judge]. It must import nothing from Seikan, so that it cannot share a mistake with the engine.
+package model
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Row is one version of a row. Each insert or update of the source takes a new, higher Rev.
+type Row struct {
+	ID, Rev int
+	Values  string // the other columns
+}
+
+// Mode says what a job reads when it is started again.
+type Mode string
+
+// The modes.
+const (
+	Full        Mode = "full"
+	Incremental Mode = "incremental"
+	Continuous  Mode = "continuous"
+)
+
+// Target has what the manual promises of a target.
+type Target struct {
+	Upserts   bool
+	HoldsBack bool // it publishes rows only at a checkpoint
+	Ledger    bool // it stores the source's position with the rows
+}
+
+// Job has what the manual promises of a job.
+type Job struct {
+	Mode        Mode
+	Replayable  bool // a position in the source always identifies the same rows
+	Replaces    bool
+	Checkpoints bool // it sets checkpoint.interval
+	Targets     []Target
+}
+
+// Leg is what was observed from a start of the job until it stood still.
+type Leg struct {
+	Run           string  // the ID of the run, which a restore keeps; "" if none has begun
+	Sources       [][]Row // each state that the source had
+	Before, After [][]Row // the rows of each target
+	Complete      bool    // a batch run has finished, or a continuous one has caught up
+	Disturbances
+	Reports []Report // of the runs that the start has led to, newest first
+}
+
+// Disturbances are what has happened to a run.
+type Disturbances struct {
+	Moved        bool // it was stopped in a way that can wait: by a drain, a node's clean stop or a savepoint
+	Broken       bool // it was interrupted without notice
+	PositionLost bool // its checkpoints were deleted
+}
+
+// Violation is a broken promise.
+type Violation struct {
+	Kind   string // a word that stays the same while a scenario shrinks
+	Detail string
+}
+
+// Model follows one job through its legs.
+type Model struct {
+	job     Job
+	genuine map[Row]bool // all that the source has ever had
+	current *delivery    // nil if the job has no position
+}
+
+// delivery is the span within which a row should arrive once: a run, or all runs that share a position.
+type delivery struct {
+	run     string
+	before  [][]Row
+	excused []map[Row]int // for each target, the repetitions that an earlier report has named
+	// The remaining fields of an incremental job begin again after each finished run.
+	sources [][]Row
+	reports []Report
+	Disturbances
+}
+
+// New returns the model of a job that has not run yet.
+func New(job Job) *Model { return &Model{job: job, genuine: map[Row]bool{}} }
+
+// Forget notes that the user has given up the job's position, or that no trace of it is left. The next run is a first run.
+func (m *Model) Forget() { m.current = nil }
+
+// Judge returns the violations of a leg, and makes it part of the job's past.
+func (m *Model) Judge(leg Leg) []Violation {
+	for _, row := range slices.Concat(leg.Sources...) {
+		m.genuine[row] = true
+	}
+	d := m.continued(leg)
+	var found []Violation
+	for i := range m.job.Targets {
+		j := judgment{Model: m, delivery: d, leg: leg, target: i}
+		j.checkOrigin()
+		j.checkKept()
+		if leg.Complete {
+			j.checkArrived()
+			j.checkCounts(j.checkRepeated())
+		}
+		found = append(found, j.found...)
+	}
+	if leg.Complete && m.job.Mode == Incremental {
+		d = &delivery{before: d.before, excused: d.excused}
+	}
+	m.current = d
+	return found
+}
+
+// Awaited returns what the targets of a running job still lack.
+func (m *Model) Awaited(leg Leg) (found []Violation) {
+	for i := range m.job.Targets {
+		j := judgment{Model: m, delivery: m.continued(leg), leg: leg, target: i}
+		j.checkArrived()
+		found = append(found, j.found...)
+	}
+	return found
+}
+
+// continued returns the delivery to which a leg belongs, including that leg. This is rule 4.
+func (m *Model) continued(leg Leg) *delivery {
+	d := delivery{run: leg.Run, before: leg.Before}
+	for range m.job.Targets {
+		d.excused = append(d.excused, map[Row]int{})
+	}
+	if m.current != nil && (m.job.Mode != Full || leg.Run == "" || leg.Run == m.current.run) {
+		d = *m.current
+	}
+	d.sources = slices.Concat(d.sources, leg.Sources)
+	d.reports = slices.Concat(leg.Reports, d.reports)
+	if m.job.Mode != Incremental { // the last report of a run must tell all
+		d.reports = leg.Reports
+	}
+	d.Moved = d.Moved || leg.Moved
+	d.Broken = d.Broken || leg.Broken
+	d.PositionLost = d.PositionLost || leg.PositionLost
+	return &d
+}
+
+func (d *delivery) sourceChanged() bool {
+	return slices.ContainsFunc(d.sources, func(rows []Row) bool { return !slices.Equal(rows, d.sources[0]) })
+}
+
+// judgment is the examination of one target after a leg.
+type judgment struct {
+	*Model
+	*delivery
+	leg    Leg
+	target int
+	found  []Violation
+}
+
+func (j *judgment) violate(kind, format string, args ...any) {
+	j.found = append(j.found, Violation{kind, fmt.Sprintf("target %d: ", j.target+1) + fmt.Sprintf(format, args...)})
+}
+
+// violateBy is violate if there are any rows.
+func (j *judgment) violateBy(rows []Row, kind, what string) {
+	if len(rows) == 0 {
+		return
+	}
+	var ids []int
+	for _, row := range rows {
+		ids = append(ids, row.ID)
+	}
+	slices.Sort(ids)
+	j.violate(kind, "%d rows %s, with IDs from %d to %d", len(ids), what, ids[0], ids[len(ids)-1])
+}

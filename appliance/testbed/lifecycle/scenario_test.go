@@ -1,0 +1,191 @@
+//go:build lifecycle
+
+package lifecycle
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"seikan/appliance/testbed/lifecycle/model"
+)
+
+// scenario is a job and what happens to it. Its text, such as "keyed full saved table-upsert+files foreign: kill@source+change again",
+// can be replayed.
+type scenario struct {
+	source  string
+	mode    model.Mode
+	starter string
+	targets []string
+	options []string
+	steps   []step
+}
+
+// step starts the job unless it runs, and lets an event happen.
+type step struct {
+	event  string
+	stall  string // the connection that stops in the middle of the rows until the event; "": none
+	change bool   // the source changes afterwards, while the job is down
+}
+
+// The values of each choice. One that is listed twice is picked twice as often.
+var (
+	sourceKinds = []string{"keyed", "keyed", "keyed", "keyless", "keyless", "query", "query", "files", "objects", "cdc", "kafka", "mongodb", "http"}
+	modes       = []model.Mode{model.Full, model.Incremental, model.Continuous}
+	starters    = []string{"copy", "file", "saved", "rest"}
+	targetKinds = []string{"table-upsert", "table-upsert", "table-upsert", "table-append", "table-append", "table-append", "files", "files", "files",
+		"clickhouse-upsert", "clickhouse-append", "iceberg-upsert", "iceberg-append", "kafka", "redis-upsert"}
+	optionNames = []string{"replace", "foreign", "checkpoints"}
+	eventNames  = []string{"cut", "cut", "kill", "kill", "drain", "drain", "stop", "savepoint", "cancel", "time-limit", "bad-row", "again", "edit",
+		"lose-state", "lose-disk", "restore-state", "restore-disk"}
+	stalls = []string{"", "source", "source", "target"}
+)
+
+const mostSteps = 3
+
+// generate returns the scenario of a seed.
+func generate(seed uint64) scenario {
+	random := rand.New(rand.NewPCG(seed, 0))
+	s := scenario{source: pick(random, sourceKinds)}
+	for !s.possible() {
+		s = scenario{source: s.source, mode: pick(random, modes), starter: pick(random, starters), targets: []string{pick(random, targetKinds)}}
+		if random.IntN(3) == 0 {
+			s.targets = append(s.targets, pick(random, targetKinds))
+		}
+		for _, option := range optionNames {
+			if random.IntN(5) < 2 {
+				s.options = append(s.options, option)
+			}
+		}
+	}
+	for length := 1 + random.IntN(mostSteps); len(s.steps) < length; {
+		next := step{event: pick(random, eventNames), stall: pick(random, stalls), change: random.IntN(2) == 0}
+		if !next.interrupts() {
+			next.stall = ""
+		}
+		if s.allows(next.event) {
+			s.steps = append(s.steps, next)
+		}
+	}
+	return s
+}
+
+func pick[T any](random *rand.Rand, values []T) T { return values[random.IntN(len(values))] }
+
+func among[T comparable](value T, values ...T) bool { return slices.Contains(values, value) }
+
+func (s step) interrupts() bool { return !among(s.event, "again", "edit", "bad-row") }
+
+func (s scenario) has(option string) bool { return slices.Contains(s.options, option) }
+
+func (s scenario) onCluster() bool { return among(s.starter, "saved", "rest") }
+
+func (s scenario) continuous() bool { return s.mode == model.Continuous }
+
+// follows reports whether the job is a seikan copy --follow, whose target has the name of the source's table.
+func (s scenario) follows() bool { return s.starter == "copy" && s.continuous() }
+
+func upserts(target string) bool { return strings.HasSuffix(target, "-upsert") }
+
+func systemOf(target string) string {
+	system, _, _ := strings.Cut(target, "-")
+	return system
+}
+
+func (s scenario) allUpsert() bool {
+	return !slices.ContainsFunc(s.targets, func(target string) bool { return !upserts(target) })
+}
+
+// possible reports whether the product offers the job.
+func (s scenario) possible() bool {
+	offered := map[model.Mode]bool{
+		model.Full:        s.source != "cdc",
+		model.Incremental: !among(s.source, "cdc", "kafka", "mongodb"),
+		model.Continuous:  among(s.source, "cdc", "kafka"),
+	}
+	replaceable := s.mode == model.Full && !among("kafka", s.targets...) && !among("redis-upsert", s.targets...)
+	if !offered[s.mode] || (s.has("replace") && !replaceable) {
+		return false
+	}
+	if s.starter != "copy" {
+		return true
+	}
+	if s.continuous() { // a mirror, which owns its target
+		return s.source == "cdc" && len(s.targets) == 1 && s.allUpsert() && !s.has("foreign")
+	}
+	ignoresKey := among(s.source, "keyed", "mongodb") && strings.HasSuffix(s.targets[0], "-append")
+	return len(s.targets) == 1 && s.source != "http" && !ignoresKey
+}
+
+// allows reports whether an event can happen to the job.
+func (s scenario) allows(event string) bool {
+	switch event {
+	case "drain", "lose-state", "restore-state", "restore-disk":
+		return s.onCluster()
+	case "time-limit":
+		return s.starter == "saved" && !s.continuous()
+	case "bad-row": // a log cannot be corrected
+		return !among(s.source, "cdc", "kafka")
+	case "edit": // another command is another job
+		return s.starter != "copy"
+	}
+	return slices.Contains(eventNames, event)
+}
+
+// promises returns what the manual says of the job.
+func (s scenario) promises() model.Job {
+	job := model.Job{Mode: s.mode, Replaces: s.has("replace"), Checkpoints: s.has("checkpoints")}
+	job.Replayable = among(s.source, "keyed", "files", "objects", "kafka") || (s.source == "cdc" && len(s.targets) == 1)
+	for _, target := range s.targets {
+		system := systemOf(target)
+		job.Targets = append(job.Targets, model.Target{
+			Upserts:   upserts(target),
+			HoldsBack: among(system, "files", "iceberg"),
+			Ledger:    system == "table" || (system == "clickhouse" && s.source != "cdc"),
+		})
+	}
+	return job
+}
+
+func (s scenario) String() string {
+	job := append([]string{s.source, string(s.mode), s.starter, strings.Join(s.targets, "+")}, s.options...)
+	text := strings.Join(job, " ") + ":"
+	for _, step := range s.steps {
+		text += " " + step.event
+		if step.stall != "" {
+			text += "@" + step.stall
+		}
+		if step.change {
+			text += "+change"
+		}
+	}
+	return text
+}
+
+// parse is the inverse of String.
+func parse(text string) (scenario, error) {
+	job, steps, _ := strings.Cut(text, ":")
+	words := strings.Fields(job)
+	if len(words) < 4 {
+		return scenario{}, fmt.Errorf("%q does not begin with a source, a mode, a starter and targets", text)
+	}
+	s := scenario{source: words[0], mode: model.Mode(words[1]), starter: words[2], targets: strings.Split(words[3], "+"), options: words[4:]}
+	for word := range strings.FieldsSeq(steps) {
+		word, change := strings.CutSuffix(word, "+change")
+		event, stall, _ := strings.Cut(word, "@")
+		if !s.allows(event) || !slices.Contains(stalls, stall) {
+			return s, fmt.Errorf("%q: %s cannot happen to this job", text, word)
+		}
+		s.steps = append(s.steps, step{event, stall, change})
+	}
+	known := among(s.source, sourceKinds...) && among(s.starter, starters...) && subset(s.targets, targetKinds) && subset(s.options, optionNames)
+	if !known || !s.possible() {
+		return s, fmt.Errorf("%q: there is no such job", text)
+	}
+	return s, nil
+}
+
+func subset(some, all []string) bool {
+	return !slices.ContainsFunc(some, func(value string) bool { return !slices.Contains(all, value) })
+}
