@@ -10,6 +10,7 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/orderly"
 	"seikan/engine/record"
 	"seikan/engine/runtime/checkpoint"
 )
@@ -66,6 +67,11 @@ func NoteWriting(ctx context.Context, p *plan.Pipeline, task plugin.Task) error 
 
 // NoteStopped records that the sinks have got no rows after the newest checkpoint.
 func (a *Account) NoteStopped(ctx context.Context) {
+	if p := a.cfg.Pipeline; p.Source.ChangeSource != nil && !p.ExactlyOnce() {
+		if err := orderly.NoteStop(ctx, a.coordinator.Task("")); err != nil {
+			a.cfg.Log.Warn("cannot record the orderly stop; changes during a snapshot may be repeated", "error", err)
+		}
+	}
 	notes := a.coordinator.Task("").Notes
 	if notes == nil || !a.cfg.Pipeline.MayRepeat() {
 		return

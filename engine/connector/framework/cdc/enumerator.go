@@ -33,6 +33,7 @@ type progress struct {
 	Removed []string                  `json:"removed,omitempty"` // tables that the job once had; their targets have missed changes since
 	Left    []*record.Schema          `json:"left,omitempty"`    // definitions that those targets may have, see rememberDefinition
 	Stopped bool                      `json:"stopped,omitempty"`
+	Aligned string                    `json:"aligned,omitempty"` // see aligned.go
 
 	Departed  []departure         `json:"departed,omitempty"`  // tables that may join again under another name, see rename.go
 	Narrowed  []string            `json:"narrowed,omitempty"`  // see noteNarrowed
@@ -63,6 +64,7 @@ type enumerator struct {
 func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
 	e := &enumerator{source: s, task: task, log: cmp.Or(task.Log, slog.New(slog.DiscardHandler)), swappable: map[string]bool{}}
 	if state == nil {
+		e.align(task.Attempt == 1)
 		e.noteNarrowed()
 		return e, e.start(ctx)
 	}
@@ -79,6 +81,9 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 	e.noteNarrowed()
 	if e.Next != nil {
 		e.Next.restoreDefaults()
+	}
+	if err := e.realign(ctx); err != nil {
+		return nil, err
 	}
 	if err := e.findSwappable(ctx); err != nil {
 		return nil, err
@@ -298,6 +303,7 @@ func (e *enumerator) snapshotPieces() (map[string]*pieces, error) {
 	read := map[string][]Piece{}
 	for _, split := range e.Read {
 		if e.needsAllChanges(split.Table) {
+			e.reportUnaligned(split.Table)
 			continue
 		}
 		if _, err := unwrapSplit(&split); err != nil {
@@ -333,7 +339,7 @@ func (e *enumerator) needsAllChanges(table string) bool {
 		return true
 	}
 	// Unless each row is written once, the target may have rows that no snapshot had. With a key, the changes correct them.
-	return !e.task.ExactlyOnce && e.source.planned[table].PrimaryKey != nil
+	return !e.task.ExactlyOnce && e.Aligned == "" && e.source.planned[table].PrimaryKey != nil
 }
 
 func (e *enumerator) Snapshot() (plugin.State, error) {
