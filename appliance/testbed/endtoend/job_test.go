@@ -5,14 +5,11 @@ package endtoend
 import (
 	"bytes"
 	"database/sql"
-	"fmt"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 	"time"
-
-	"seikan/appliance/testbed/wait"
 )
 
 // count runs a query for a number on an SQLite file.
@@ -180,43 +177,6 @@ source { LocalFile { path = "$DIR/out", file_format_type = parquet, read_partiti
 sink { LocalFile { path = "$DIR/back", tmp_path = "$DIR/tmp", file_format_type = csv } }`)
 	if got, want := p.lines("back"), []string{"1,x,2024", "3,z,2024"}; !slices.Equal(got, want) {
 		t.Errorf("came back %q, expected %q", got, want)
-	}
-}
-
-// TestStreamingJobStopsWithASavepointAndResumes stops a slow job from another process, and restores it with a
-// different parallelism.
-func TestStreamingJobStopsWithASavepointAndResumes(t *testing.T) {
-	t.Parallel()
-	p := newPlace(t)
-	const rows = 4000
-	p.numbers(rows)
-	const id = "871234567890123457"
-	text := `
-env { job.name = stream, job.mode = STREAMING, parallelism = %d, checkpoint.interval = 50 %s }
-source { LocalFile { path = "$DIR/in", file_format_type = csv, schema { table = t, fields { id = int, name = string } } } }
-sink { LocalFile { path = "$DIR/out", tmp_path = "$DIR/tmp", file_format_type = csv } }`
-	conf := p.write("job.conf", fmt.Sprintf(text, 1, ", read_limit.rows_per_second = 500"))
-	p.gate("stream").HoldAt(rows - 1)
-	c := command(t, p.path("state"), "run", conf, "--job-id", id)
-	done := make(chan ended, 1)
-	go func() { done <- p.wait(c) }()
-	wait.For(t, "files are committed", func() bool { return len(p.files("out")) >= 3 })
-	if e := p.seikan("jobs", "savepoint", id); e.code != 0 {
-		t.Fatalf("asking for a savepoint: exit code %d\n%s", e.code, e.out)
-	}
-	if e := <-done; e.code != 0 || !strings.Contains(e.out, "SAVEPOINT_DONE") {
-		t.Fatalf("exit code %d\n%s", e.code, tail(e.out))
-	}
-	if n := len(p.lines("out")); n == 0 || n >= rows {
-		t.Fatalf("%d rows were written before the savepoint", n)
-	}
-	conf = p.write("job.conf", fmt.Sprintf(text, 3, ""))
-	if e := p.seikan("run", conf, "--restore", id); e.code != 0 {
-		t.Fatalf("exit code %d\n%s", e.code, tail(e.out))
-	}
-	got, want := p.lines("out"), p.lines("in")
-	if !slices.Equal(got, want) {
-		t.Errorf("%d rows, expected %d, each once", len(got), len(want))
 	}
 }
 

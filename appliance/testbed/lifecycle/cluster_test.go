@@ -54,7 +54,7 @@ func (c *cluster) seikan(args ...string) error {
 
 func (c *cluster) jobs(args ...string) error { return c.seikan(append([]string{"job"}, args...)...) }
 
-// ask reads from the API of the command line, which is cheaper to poll than a command.
+// ask repeats a call of the command line's API until it succeeds. That is much faster than a command.
 func (c *cluster) ask(operation, body string, answer any) {
 	var text json.RawMessage
 	wait.NoError(c.trial, "the node answers "+operation, func() error { return c.node.Call(operation, body, &text) })
@@ -158,12 +158,21 @@ func (c *cluster) terminate() { c.node.Stop() }
 
 // drain returns when the node has no tasks. They move to the same node when it is revived.
 func (c *cluster) drain() {
-	c.check(c.seikan("node", "drain", c.node.Addr))
-	c.drained = true
+	c.setDrained(true)
 	wait.For(c.trial, "the drained node has no tasks", func() bool {
 		tasks := testbed.Answer(c.nodes, c.node.Status).Nodes[0].Tasks
 		return !slices.ContainsFunc(tasks, func(t rpc.TaskReport) bool { return among(t.State, rpc.Starting, rpc.Running) })
 	})
+}
+
+func (c *cluster) setDrained(on bool) {
+	c.ask("node.drain", fmt.Sprintf(`{"node":%q,"on":%t}`, c.node.Addr, on), new(any))
+	c.drained = on
+}
+
+func (c *cluster) stop(id string, savepoint bool) error {
+	c.Logf("POST /stop-job for %s, savepoint: %t", id, savepoint)
+	return c.node.REST(http.MethodPost, "/stop-job", fmt.Sprintf(`{"jobId":%s,"isStopWithSavePoint":%t}`, id, savepoint), nil)
 }
 
 func (c *cluster) wipeCheckpoints() { c.empty("data/checkpoint") }
@@ -192,7 +201,6 @@ func (c *cluster) revive() {
 		})
 	}
 	if c.drained {
-		c.check(c.seikan("node", "drain", c.node.Addr, "--off"))
-		c.drained = false
+		c.setDrained(false)
 	}
 }

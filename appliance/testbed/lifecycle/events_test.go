@@ -29,10 +29,13 @@ var events = map[string]func(*play){
 }
 
 // patience is how long the user watches a job that shows no progress, because it holds its rows back. It only aims events.
-const patience = 1200 * time.Millisecond
+const patience = 1500 * time.Millisecond
 
 // take plays one step.
 func (p *play) take(s step) {
+	if p.running && s.event == "bad-row" { // this run would not read it
+		p.finish()
+	}
 	if p.complete && p.mode != model.Full {
 		p.write(nil, p.newItems(runRows))
 	}
@@ -52,32 +55,38 @@ func (p *play) take(s step) {
 // approach gets the job into the middle of its rows. It may also have finished by then.
 func (p *play) approach(stall string) {
 	for !p.complete {
-		stalling := p.stall(stall)
 		before := p.readTargets()
+		activity := p.activity()
+		stalling := p.stall(stall)
 		p.start()
-		var begun time.Time
-		wait.For(p.trial, "the job is under way", func() bool {
-			if p.host.ended() {
-				return true
-			}
-			if begun.IsZero() && !p.hasBegun() {
-				return false
-			}
-			if begun.IsZero() {
-				begun = time.Now()
-			}
-			if stalling != nil && !stalling.stalled() {
-				return time.Since(begun) > 2*patience
-			}
-			// A stalled target may hold locks that a reader would wait for.
-			watches := stalling == nil || stall == "source"
-			return time.Since(begun) > patience || (watches && !slices.EqualFunc(before, p.readTargets(), slices.Equal))
-		})
+		if p.continuous() { // it may have caught up
+			p.write(nil, p.newItems(batchRows))
+		}
+		// A stalled target may hold locks that a reader would wait for.
+		watches := stalling == nil || stall == "source"
+		arrived := func() bool { return watches && !slices.EqualFunc(before, p.readTargets(), slices.Equal) }
+		p.watch(wait.Timeout, p.hasBegun)
+		p.watch(10*patience, func() bool { return p.activity() > activity || len(p.links()) == 0 })
+		if stalling != nil {
+			p.watch(3*patience, stalling.stalled)
+		}
+		p.watch(patience, arrived)
 		if !p.host.ended() {
 			return
 		}
 		p.await()
 	}
+}
+
+// watch waits until a condition holds, the job has ended, or some time has passed.
+func (p *play) watch(longest time.Duration, condition func() bool) {
+	began := time.Now()
+	wait.For(p.trial, "the job makes progress", func() bool { return condition() || p.host.ended() || time.Since(began) > longest })
+}
+
+func (p *play) activity() (sum int64) {
+	p.eachLink(func(l *link) { sum += l.activity.Load() })
+	return sum
 }
 
 func (p *play) hasBegun() bool {
@@ -92,7 +101,7 @@ func (p *play) stall(which string) *link {
 	samples := p.starter == "copy" && among(p.source, "objects", "kafka", "mongodb") // before there is a job
 	switch {
 	case which == "source" && p.input.link != nil && !samples:
-		p.input.link.stallAfter(runRows - batchRows/2)
+		p.input.link.stallAfter(2*batchRows + batchRows/2)
 		return p.input.link
 	case which == "target" && last != nil && !p.running:
 		last.stallAfter(batchRows + batchRows/2)
@@ -149,13 +158,13 @@ func (p *play) stopHost() {
 
 func (p *play) savepoint() {
 	p.expected = p.running
-	p.move(func() { p.stopJob("--savepoint") })
+	p.move(func() { p.stopJob(true) })
 	p.await()
 }
 
 func (p *play) cancel() {
 	p.breakOff()
-	p.whileStalled(func() { p.stopJob() })
+	p.whileStalled(func() { p.stopJob(false) })
 	p.await()
 }
 

@@ -31,6 +31,8 @@ type host interface {
 	// edit makes a changed job file take effect.
 	edit()
 
+	// stop cancels a run, or stops it with a savepoint.
+	stop(id string, savepoint bool) error
 	kill()
 	terminate()
 	// wipe deletes all that Seikan has stored on the host.

@@ -23,8 +23,8 @@ const schemaOption = "schema { fields { id = bigint, rev = bigint, qty = int, no
 // A job reads one batch in a second, so a run lasts long enough for an event and takes hardly any CPU time.
 const (
 	batchRows = 20
-	runRows   = 3 * batchRows
-	fileRows  = runRows / 2
+	runRows   = 4 * batchRows
+	fileRows  = batchRows * 3 / 2
 )
 
 // foreignItems are in a target before the job first runs.

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 )
 
 // marker is in every row, so that a link can count rows without knowing the protocol.
@@ -17,6 +18,7 @@ const marker = "_row_"
 // link is a TCP proxy between the job and one server. It can stall after a number of rows, and cut its connections.
 type link struct {
 	addr, server string
+	activity     atomic.Int64 // grows when rows arrive
 
 	mu       sync.Mutex
 	changed  *sync.Cond
@@ -102,6 +104,9 @@ func (l *link) admit(job net.Conn, data []byte) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	at := bytes.Index(data, []byte(marker))
+	if at >= 0 {
+		l.activity.Add(1)
+	}
 	for l.open[job] {
 		if !l.limited || at < 0 {
 			return len(data)

@@ -97,12 +97,11 @@ func (m *machine) log() string {
 }
 
 // runs reads the log, because a command takes so long that the run could be over.
-func (m *machine) runs() []run {
-	all := submitted.FindAllStringSubmatch(m.log()[m.logged:], -1)
-	if all == nil {
-		return nil
+func (m *machine) runs() (runs []run) {
+	for _, line := range slices.Backward(submitted.FindAllStringSubmatch(m.log()[m.logged:], -1)) {
+		runs = append(runs, run{ID: line[1], Status: "RUNNING"})
 	}
-	return []run{{ID: all[len(all)-1][1], Status: "RUNNING"}}
+	return runs
 }
 
 // recorded returns the runs that the state has got since the last outcome.
@@ -115,12 +114,12 @@ func (m *machine) outcome() (runs []run, output string) {
 	output = m.stderr.String()
 	m.writeFile(filepath.Join(m.dir, fmt.Sprintf("process-%d.log", m.process.Process.Pid)), output+m.stdout.String())
 	var printed run
-	if json.Unmarshal(m.stdout.Bytes(), &printed) == nil && printed.ID != "" {
+	if json.Unmarshal(m.stdout.Bytes(), &printed) == nil && printed.ID != "" && len(m.runs()) == 1 {
 		runs = []run{printed}
 	} else {
 		runs = m.recorded()
-		if len(runs) > 0 && runs[0].Status != "FAILED" {
-			m.check(m.execute(m.command("jobs", "show", runs[0].ID, "-o", "json"), &runs[0]))
+		for i := range runs {
+			m.check(m.execute(m.command("jobs", "show", runs[i].ID, "-o", "json"), &runs[i]))
 		}
 	}
 	m.known.add(runs)
@@ -128,6 +127,14 @@ func (m *machine) outcome() (runs []run, output string) {
 		output = output[at:]
 	}
 	return runs, output
+}
+
+func (m *machine) stop(id string, savepoint bool) error {
+	if savepoint {
+		return m.jobs("stop", id, "--savepoint")
+	}
+	m.signal(syscall.SIGINT)
+	return nil
 }
 
 func (m *machine) signal(s syscall.Signal) {

@@ -119,11 +119,11 @@ func (p *play) catchUp() {
 	if err != nil {
 		p.fail("missing", "%v", err)
 	}
-	p.stopJob("--savepoint")
+	p.stopJob(true)
 }
 
-// stopJob runs seikan job stop, unless the job ends first.
-func (p *play) stopJob(flags ...string) {
+// stopJob cancels the job or takes a savepoint, unless the job ends first.
+func (p *play) stopJob(savepoint bool) {
 	wait.NoError(p.trial, "the job is stopped", func() error {
 		if p.host.ended() {
 			return nil
@@ -133,7 +133,7 @@ func (p *play) stopJob(flags ...string) {
 		if at < 0 {
 			return fmt.Errorf("no run is active: %v", runs)
 		}
-		return p.host.jobs(append([]string{"stop", runs[at].ID}, flags...)...)
+		return p.host.stop(runs[at].ID, savepoint)
 	})
 }
 

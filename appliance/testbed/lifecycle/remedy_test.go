@@ -4,7 +4,6 @@ package lifecycle
 
 import (
 	"regexp"
-	"strings"
 
 	"seikan/appliance/testbed/lifecycle/model"
 )
@@ -22,7 +21,7 @@ const mostRemedies = 3
 // The remedies that the user understands.
 var (
 	restoreAdvice   = regexp.MustCompile(`(?:seikan jobs? restore|--restore) (\d+)`)
-	forgetAdvice    = regexp.MustCompile(`seikan jobs? forget ('[^']+'|"[^"]+"|[\w-]+)`)
+	forgetAdvice    = regexp.MustCompile(`seikan jobs? forget`)
 	dropSlotAdvice  = regexp.MustCompile(`pg_drop_replication_slot\('\w+'\)`)
 	flagAdvice      = regexp.MustCompile(`--yes|--restart`)
 	startOverAdvice = regexp.MustCompile(`(?i)start[- ](it |the job )?over|(start|submit|as) a new (job|run)|run the (job|same command) again`)
@@ -38,13 +37,13 @@ func (p *play) follow(output string, before run) {
 	case p.remedies > mostRemedies:
 		p.fail("stuck", "the remedies do not get the job going: %s", output)
 	}
-	restore, forget := restoreAdvice.FindStringSubmatch(output), forgetAdvice.FindStringSubmatch(output)
+	restore := restoreAdvice.FindStringSubmatch(output)
 	restoreHasFailed := restore != nil && restore[1] == p.leg.Run
 	switch {
 	case restore != nil && !restoreHasFailed:
 		p.next.restore = restore[1]
-	case forget != nil:
-		p.check(p.host.jobs("forget", strings.Trim(forget[1], `'"`)))
+	case forgetAdvice.MatchString(output):
+		p.check(p.host.jobs("forget", p.last.Name))
 		p.model.Forget()
 		p.next.startOver = true
 	case dropSlotAdvice.MatchString(output):

@@ -19,10 +19,18 @@ var targetMakers = map[string]func(p *play, name string, upserts bool) target{
 	"table": tableTarget, "files": fileTarget, "clickhouse": clickhouseTarget, "iceberg": icebergTarget, "kafka": kafkaTarget, "redis": redisTarget,
 }
 
+var batchOptions = map[string]string{"Jdbc": "batch_size", "Clickhouse": "bulk_size", "Redis": "batch_size"}
+
 func (p *play) newTarget(name, kind string) target {
 	t := targetMakers[systemOf(kind)](p, name, upserts(kind))
 	if upserts(kind) && !p.sourceHasKey() {
 		t.set("", "--key", "id")
+	}
+	// With the default sizes, no batch of so small a table would be committed before the end. A load of files is meant to be one.
+	loadsFiles := p.starter == "copy" && among(p.source, "files", "objects")
+	if option := batchOptions[t.plugin]; option != "" && !loadsFiles && !p.continuous() {
+		setting := fmt.Sprint(option, "=", batchRows)
+		t.set(setting, "--set", "sink."+setting)
 	}
 	if p.has("replace") {
 		t.set("data_save_mode = DROP_DATA", "--replace")

@@ -36,6 +36,15 @@ func (d *delivery) names(codes ...string) bool {
 	})
 }
 
+// readable returns the number of rows that the source had during the run. For a cursor, an updated row is a new one.
+func (j *judgment) readable() int {
+	units := map[Row]bool{}
+	for _, r := range slices.Concat(j.sources...) {
+		units[j.unit(r)] = true
+	}
+	return len(units)
+}
+
 // checkCounts compares the report of a finished run with the source and the target.
 func (j *judgment) checkCounts(repeated int) {
 	if j.job.Mode == Continuous {
@@ -48,7 +57,7 @@ func (j *judgment) checkCounts(repeated int) {
 		c = tables[at]
 	}
 	undisturbed := j.Disturbances == Disturbances{}
-	least, most := 0, len(countIDs(slices.Concat(j.sources...)))
+	least, most := 0, j.readable()
 	added := len(without(j.after(), j.leg.Before[j.target]))
 	if j.job.Mode == Full {
 		least, added = len(j.due()), len(j.delivered())

@@ -77,11 +77,8 @@ func (j *judgment) missing() []Row {
 	return where(j.due(), func(r Row) bool { return newest[r.ID] < r.Rev })
 }
 
-// checkArrived finds changes of the source that the target lacks.
+// checkArrived finds changes of the source that the target lacks. No report excuses them, because no event justifies a loss.
 func (j *judgment) checkArrived() {
-	if j.sourceChanged() && j.names("read_incomplete", "rows_missing") {
-		return
-	}
 	j.violateBy(j.missing(), "missing", "are missing or outdated")
 	if j.upserts() && !j.PositionLost {
 		written := without(j.after(), j.before[j.target])
@@ -89,14 +86,20 @@ func (j *judgment) checkArrived() {
 	}
 }
 
+// unit returns what should arrive once: each version of a row or, in a full run, any one of them.
+func (j *judgment) unit(r Row) Row {
+	if j.job.Mode == Full {
+		return Row{ID: r.ID}
+	}
+	return r
+}
+
 // checkRepeated judges the rows that have arrived more than once and were not judged before, and returns their number.
 func (j *judgment) checkRepeated() int {
 	var repeated []Row
 	copies := map[Row]int{}
 	for _, r := range j.delivered() {
-		if j.job.Mode == Full { // a run delivers one version of each row
-			r = Row{ID: r.ID}
-		}
+		r = j.unit(r)
 		copies[r]++
 		if copies[r] > 1+j.excused[j.target][r] {
 			j.excused[j.target][r]++
