@@ -93,7 +93,12 @@ func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (O
 		}
 	}
 	failpoint.Point("job.finish.before")
-	if out.Job, err = r.local.Jobs.FinishJob(ctx, r.job.ID, status, message, string(metrics)); err != nil {
+	out.Job, err = r.local.Jobs.FinishJob(ctx, r.job.ID, status, message, string(metrics))
+	if status == state.Finished && errors.Is(err, state.ErrConflict) { // the data has ended before a requested savepoint
+		status = state.SavepointDone
+		out.Job, err = r.local.Jobs.FinishJob(ctx, r.job.ID, status, message, string(metrics))
+	}
+	if err != nil {
 		return out, err
 	}
 	if status == state.Finished || status == state.Canceled {
