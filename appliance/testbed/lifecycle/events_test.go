@@ -157,7 +157,6 @@ func (p *play) stopHost() {
 }
 
 func (p *play) savepoint() {
-	p.expected = p.running
 	p.move(func() { p.stopJob(true) })
 	p.await()
 }

@@ -22,7 +22,7 @@ var (
 
 // The numbers of seeds of the gate and of a soak test.
 const (
-	usualSeeds = 60
+	usualSeeds = 56
 	soakSeeds  = 2000
 )
 

@@ -151,7 +151,8 @@ func (p *play) await() {
 		return
 	}
 	p.Logf("%.1500s", output)
-	if !expected {
+	stoppedOnRequest := p.leg.Run != "" && p.last.Status == "SAVEPOINT_DONE"
+	if !expected && !stoppedOnRequest {
 		p.follow(output, before)
 	}
 }

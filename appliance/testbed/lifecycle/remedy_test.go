@@ -24,7 +24,7 @@ var (
 	forgetAdvice    = regexp.MustCompile(`seikan jobs? forget`)
 	dropSlotAdvice  = regexp.MustCompile(`pg_drop_replication_slot\('\w+'\)`)
 	flagAdvice      = regexp.MustCompile(`--yes|--restart`)
-	startOverAdvice = regexp.MustCompile(`(?i)start[- ](it |the job )?over|(start|submit|as) a new (job|run)|run the (job|same command) again`)
+	startOverAdvice = regexp.MustCompile(`(?i)start[- ](it |the job )?over|(start|submit|as) a new (job|run)|rerun the job|run the (job|same command) again`)
 )
 
 // follow does what an error advises. before is the run that preceded the start.
