@@ -26,17 +26,24 @@ type committer struct {
 }
 
 func (c *committer) Commit(ctx context.Context, commits []plugin.State) error {
-	if len(commits) == 0 {
-		return nil
+	commits, _, err := separate(commits)
+	if err != nil || len(commits) == 0 {
+		return err
 	}
 	return c.publish(ctx, commits, plugin.Committer.Commit)
 }
 
 func (c *committer) Recover(ctx context.Context, pending []plugin.State) error {
+	pending, keeping, err := separate(pending)
+	if err != nil {
+		return err
+	}
 	if c.task.Committed { // their partitions may have been compacted or dropped since
 		pending = nil
 	}
-	err := c.publish(ctx, pending, plugin.Committer.Recover)
+	err = c.publish(ctx, pending, func(files plugin.Committer, ctx context.Context, commits []plugin.State) error {
+		return files.Recover(ctx, slices.Concat(keeping, commits))
+	})
 	if len(pending) == 0 && errors.Is(err, metastore.ErrNotFound) {
 		return nil
 	}

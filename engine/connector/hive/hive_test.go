@@ -59,6 +59,7 @@ func TestHive(t *testing.T) {
 			"misfits are refused": misfits, "templates define tables": templates, "kills lose and repeat nothing": kills,
 			"copy keeps text": copiedText, "partitions match by value": spellings, "buckets are only read": buckets,
 			"Kerberos": kerberos, "object stores": objectStores, "HDFS": onHDFS, "commands": commands,
+			"provisional checkpoints publish nothing": withheldFiles,
 		} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()

@@ -54,6 +54,7 @@ var (
 	_ plugin.TableNamer       = (*sink)(nil)
 	_ plugin.DryPreparer      = (*sink)(nil)
 	_ plugin.TargetInspector  = (*sink)(nil)
+	_ plugin.WithholdingSink  = (*sink)(nil)
 )
 
 func newSink(ctx context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (_ plugin.Sink, err error) {

@@ -17,7 +17,10 @@ import (
 	"seikan/engine/record"
 )
 
-const commitVersion = 1
+const (
+	commitVersion = 1
+	keepVersion   = 2 // of a commit that only keeps its files, see withhold.go
+)
 
 // commit is what one writer has prepared for a table at a checkpoint.
 type commit struct {
@@ -25,7 +28,13 @@ type commit struct {
 	Checkpoint int64  `json:"checkpoint"`
 	Time       int64  `json:"time"`
 	Steps      []step `json:"steps,omitempty"`
+	// Withheld is the provisional checkpoint that ended the steps, if any. It orders the changes of a split that has moved to
+	// another writer.
+	Withheld int64 `json:"withheld,omitempty"`
 }
+
+// order returns the checkpoint that ended the steps.
+func (c commit) order() int64 { return cmp.Or(c.Withheld, c.Checkpoint) }
 
 // step is a run of rows with one schema and key, or an action.
 type step struct {
@@ -73,7 +82,7 @@ func unapplied(properties ice.Properties, commits []commit) (out []commit, _ err
 			out = append(out, c)
 		}
 	}
-	slices.SortStableFunc(out, func(a, b commit) int { return cmp.Compare(a.Checkpoint, b.Checkpoint) })
+	slices.SortStableFunc(out, func(a, b commit) int { return cmp.Compare(a.order(), b.order()) })
 	return out, nil
 }
 

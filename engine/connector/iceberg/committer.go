@@ -29,6 +29,7 @@ type committer struct {
 }
 
 func (c *committer) Commit(ctx context.Context, states []plugin.State) error {
+	states = slices.DeleteFunc(slices.Clone(states), onlyKeeps)
 	if len(states) == 0 {
 		return nil
 	}
@@ -54,7 +55,7 @@ func (c *committer) Commit(ctx context.Context, states []plugin.State) error {
 func decodeCommits(states []plugin.State) ([]commit, error) {
 	commits := make([]commit, len(states))
 	for i, s := range states {
-		if err := json.Unmarshal(s.Data, &commits[i]); err != nil || s.Version != commitVersion {
+		if err := json.Unmarshal(s.Data, &commits[i]); err != nil || (s.Version != commitVersion && !onlyKeeps(s)) {
 			return nil, retry.Permanent(fmt.Errorf("cannot read a commit of version %d; upgrade this node", s.Version))
 		}
 	}
@@ -175,14 +176,18 @@ func (c *committer) Recover(ctx context.Context, pending []plugin.State) error {
 	if c.Shared() { // another committer may not have adopted its steps yet
 		return nil
 	}
-	if err := c.removeOrphans(ctx); err != nil && !errors.Is(err, catalog.ErrNotFound) {
+	kept, err := keptSteps(pending)
+	if err != nil {
+		return err
+	}
+	if err := c.removeOrphans(ctx, kept); err != nil && !errors.Is(err, catalog.ErrNotFound) {
 		c.task.Log.Warn("cannot remove the uncommitted files of earlier attempts", "table", c.name.String(), "error", err)
 	}
 	return nil
 }
 
-// removeOrphans deletes the files of the steps that still have their intent.
-func (c *committer) removeOrphans(ctx context.Context) error {
+// removeOrphans deletes the files of the steps that still have their intent, except the kept ones.
+func (c *committer) removeOrphans(ctx context.Context, kept map[string]step) error {
 	t, err := c.load(ctx)
 	if err != nil || t.IsManaged() {
 		return err
@@ -193,6 +198,9 @@ func (c *committer) removeOrphans(ctx context.Context) error {
 		var attempt int64
 		id, isIntent := strings.CutSuffix(name, intentSuffix)
 		if n, _ := fmt.Sscanf(id, streamOf(c.task)+"-%d-", &attempt); n == 0 || !isIntent || attempt > c.task.Attempt {
+			continue
+		}
+		if _, isKept := kept[id]; isKept {
 			continue
 		}
 		if data == nil {

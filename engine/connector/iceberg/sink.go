@@ -67,6 +67,7 @@ var (
 	_ plugin.DryPreparer       = (*sink)(nil)
 	_ plugin.InstantTarget     = (*sink)(nil)
 	_ plugin.TargetInspector   = (*sink)(nil)
+	_ plugin.WithholdingSink   = (*sink)(nil)
 )
 
 func newSink(ctx context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Sink, error) {

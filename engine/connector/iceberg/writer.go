@@ -3,7 +3,6 @@ package iceberg
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
@@ -46,6 +45,8 @@ type output struct {
 	changed  bool             // there has been an update or delete
 	open     *staging
 	steps    []step
+
+	unpublished []commit // outlast provisional checkpoints
 }
 
 var (
@@ -63,7 +64,10 @@ func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.
 	}
 	for i, saved := range states {
 		for _, state := range saved {
-			w.outputs[i].restored = cmp.Or(string(state.Data), w.outputs[i].restored)
+			if err := w.outputs[i].restore(state); err != nil {
+				w.cancel()
+				return nil, j[i].fail(err)
+			}
 		}
 	}
 	return w, nil
@@ -266,19 +270,23 @@ func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.
 	out := make([]plugin.Prepared, len(w.outputs))
 	first := !w.started && (w.inputs[0].job.Streaming || barrier.Kind == record.CompletedPoint)
 	w.started = w.started || first
-	for _, o := range w.outputs {
+	for i, o := range w.outputs {
+		if i != o.index { // shared with an earlier input
+			continue
+		}
 		if err := w.seal(o); err != nil {
 			return nil, o.fail(err)
 		}
 		if o.steps != nil || (first && o.Deletes()) { // an empty input also replaces the old rows
-			data, err := json.Marshal(commit{Stream: streamOf(w.task), Checkpoint: barrier.Checkpoint, Time: w.task.Now().UnixMilli(), Steps: o.steps})
-			if err != nil {
-				return nil, err
+			ended := commit{Steps: o.steps}
+			if barrier.Provisional {
+				ended.Withheld = barrier.Checkpoint
 			}
-			out[o.index].Commits = append(out[o.index].Commits, plugin.State{Version: commitVersion, Data: data})
+			o.unpublished = append(o.unpublished, ended)
 		}
-		if uuid := cmp.Or(o.uuid, o.restored); uuid != "" {
-			out[o.index].Writer = plugin.State{Version: 1, Data: []byte(uuid)}
+		var err error
+		if out[i], err = o.prepared(w.task, barrier); err != nil {
+			return nil, o.fail(err)
 		}
 		o.steps = nil
 		o.stored = nil
