@@ -162,6 +162,11 @@ func (r *Revision) finishDeliveries(ctx context.Context) ([]report.Difference, e
 	r.cfg.Delivered.RememberKept(r.account.KeptRows)
 	left := r.cfg.Delivered.LeftRows(r.account.OnlyWritten(ctx))
 	left = append(left, r.cfg.Delivered.Repeated(hasRead)...)
+	orphaned, err := r.cfg.Delivered.Orphaned(ctx, hasRead)
+	if err != nil {
+		return nil, err
+	}
+	left = append(left, orphaned...)
 	for _, d := range left {
 		r.account.Planned.Report(r.cfg.Task.Log, d)
 	}
