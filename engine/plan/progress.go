@@ -22,7 +22,7 @@ func (p *Plan) SavesProgress(ctx context.Context, pipeline *Pipeline) bool {
 	if !resumes || acknowledges {
 		return false
 	}
-	publishes := func(s *SinkNode) bool { return !pipeline.withholds(ctx, s) }
+	publishes := func(s *SinkNode) bool { return !s.withholds(ctx) }
 	if p.Dirty != nil && publishes(p.Dirty) {
 		return false
 	}
@@ -30,10 +30,7 @@ func (p *Plan) SavesProgress(ctx context.Context, pipeline *Pipeline) bool {
 }
 
 // withholds reports whether a sink publishes nothing at a provisional checkpoint, and can continue from it.
-func (p *Pipeline) withholds(ctx context.Context, s *SinkNode) bool {
-	if s.Guarantee == plugin.Ledger && p.SkipsByCount() { // starting again is exact even if the source has changed
-		return false
-	}
+func (s *SinkNode) withholds(ctx context.Context) bool {
 	commits := s.Guarantee == plugin.Ledger || s.Guarantee == plugin.TwoPhaseCommit
 	return !slices.ContainsFunc(s.Tables, func(t SinkTable) bool {
 		if t.WithholdingSink != nil {
