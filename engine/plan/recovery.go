@@ -72,6 +72,8 @@ type Interruption struct {
 	Unplanned bool
 	// Uncertain indicates that this checkpoint has rows beyond its positions.
 	Uncertain bool
+	// Forgotten indicates that checkpoints were deleted, and with them the splits that a ledger names.
+	Forgotten bool
 }
 
 // Repeating returns the targets of a source table that may get rows twice after an interruption. source has the traits of the
@@ -80,8 +82,10 @@ func (p *Pipeline) Repeating(source plugin.SourceTraits, table string, i Interru
 	return slices.DeleteFunc(slices.Clone(p.Targets(table)), func(at Target) bool {
 		facts := p.targetFacts(at)
 		hasLedger := p.Sinks[at.Sink].Guarantee == plugin.Ledger && source.Replayable
+		findsSameSplits := !i.Forgotten || !source.Varies
+		skipsKnownRows := hasLedger && findsSameSplits
 		// A queue delivers the rows of a checkpoint again if their acknowledgement is lost.
-		aheadOfPosition := (facts.Published && !hasLedger) || source.Consumes
+		aheadOfPosition := ((facts.Published || i.Forgotten) && !skipsKnownRows) || source.Consumes
 		facts.Published = i.Uncertain || (i.Unplanned && aheadOfPosition)
 		facts.Exact = !facts.Published
 		return recovery.Decide(recovery.Restart, facts) != recovery.Repeat

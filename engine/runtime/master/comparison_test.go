@@ -28,6 +28,7 @@ type copying struct {
 	from, to string
 	env      string
 	jobs     int
+	during   func(state.Job) // is called while a job runs; may be nil
 }
 
 func newCopying(t *testing.T, target ...string) *copying {
@@ -106,6 +107,9 @@ func (c *copying) start(row state.Job, want state.Status, sink string, sources [
 	run, err := c.local.Start(ctx, p, row, row.RunNo > 1)
 	if err != nil {
 		t.Fatal(err)
+	}
+	if c.during != nil {
+		go c.during(row)
 	}
 	out, err := run.Wait(ctx)
 	if err != nil || out.Job.Status != want {

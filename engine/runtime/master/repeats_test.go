@@ -3,6 +3,7 @@ package master
 import (
 	"testing"
 
+	"seikan/appliance/testbed/wait"
 	"seikan/db/state"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/report/reporttest"
@@ -51,4 +52,25 @@ func TestACountDisprovesRepeatedRows(t *testing.T) {
 	query(t, c.to, "DELETE FROM t")
 	c.env = "strict = true"
 	c.want(c.restore("table = t", unorderedRows), "counts_match replaced=0")
+}
+
+func TestARestoreAfterACancelReportsThatItsLedgerMayNotApply(t *testing.T) {
+	t.Parallel()
+	const sink = "table = t, enable_upsert = false"
+	c := newCopying(t, "CREATE TABLE t (id INTEGER, city TEXT)", "INSERT INTO t VALUES (0, 'Ise')")
+	query(t, c.from, "WITH RECURSIVE n(id) AS (SELECT 4 UNION ALL SELECT id + 1 FROM n WHERE id < 1000) INSERT INTO a SELECT id, '' FROM n")
+	c.env = "read_limit.rows_per_second = 1"
+	c.during = func(job state.Job) {
+		noSplits := wait.Poll(func() error {
+			_, err := c.local.Jobs.LatestCheckpoint(t.Context(), job.ID, 1)
+			return err
+		})
+		if _, err := c.local.Jobs.SetDesired(t.Context(), job.ID, state.WantCancel); err != nil || noSplits != nil {
+			t.Error(err, noSplits)
+		}
+	}
+	c.run(state.Canceled, sink, tableA)
+	c.env = ""
+	c.during = nil
+	reporttest.Find(t, report.RowsRepeated, c.restore(sink, tableA).Differences)
 }

@@ -101,6 +101,9 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	if err := pc.account.FindRepeats(ctx, restored, pc.cfg.uncertainRows); err != nil {
 		return err
 	}
+	if err := pc.account.FindRepeatsOfCancel(ctx, pc.cfg.history); err != nil {
+		return err
+	}
 	if err := pc.cfg.Revision.Begin(ctx, pc, pc.account, restored); err != nil {
 		return pc.located(inVertex(p.Source.Action, err), 0)
 	}

@@ -63,6 +63,7 @@ type CoordinatorConfig struct {
 	// Revision is how the job has changed since its targets were written; nil: it has not.
 	Revision *revision.Revision
 
+	history       *state.Jobs             // nil unless the attempt follows another
 	uncertainRows map[string]int64        // see account.Rewind
 	provisional   *checkpoint.Provisional // see withProgress
 
@@ -135,6 +136,7 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 	if !restore {
 		return e.withRevision(ctx, cfg)
 	}
+	cfg.history = e.Jobs
 	cfg.DiscardUnrecorded = func(ctx context.Context) { retention.DiscardUnrecorded(ctx, t.JobID, t.Pipeline) }
 	m, err := checkpoint.ToResume(ctx, e.Jobs, e.Blobs, t.JobID, t.Pipeline, t.Log)
 	if m != nil {
