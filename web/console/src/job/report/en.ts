@@ -110,6 +110,7 @@ export default {
   kind_rows_replaced: 'Rows replaced',
   kind_rows_missing: 'Rows missing',
   kind_rows_extra: 'Extra rows',
+  kind_rows_repeated: 'Rows may be repeated',
   kind_input_skipped: 'Input skipped',
   kind_read_incomplete: 'Read incomplete',
   kind_target_discards: 'Target discards rows',

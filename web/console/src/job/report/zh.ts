@@ -91,6 +91,7 @@ export default {
   kind_rows_replaced: '数据被覆盖',
   kind_rows_missing: '数据缺失',
   kind_rows_extra: '多余的数据',
+  kind_rows_repeated: '数据可能重复',
   kind_input_skipped: '输入被跳过',
   kind_read_incomplete: '读取不完整',
   kind_target_discards: '目标端丢弃数据',
