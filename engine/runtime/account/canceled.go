@@ -6,12 +6,15 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/plan"
+	"seikan/engine/record"
 )
 
 // FindRepeatsOfCancel reports the targets that may get rows twice because the job is restored after a cancel, which has deleted its
 // checkpoints. jobs is nil unless the attempt follows another.
 func (a *Account) FindRepeatsOfCancel(ctx context.Context, jobs *state.Jobs) error {
-	if jobs == nil || a.cfg.Manifest.Checkpoint > 0 {
+	m := a.cfg.Manifest
+	fromStartOrSavepoint := m.Checkpoint == 0 || m.Kind == record.Savepoint
+	if jobs == nil || !fromStartOrSavepoint {
 		return nil
 	}
 	p := a.cfg.Pipeline
@@ -22,8 +25,8 @@ func (a *Account) FindRepeatsOfCancel(ctx context.Context, jobs *state.Jobs) err
 		return err
 	}
 	rows, err := jobs.Pipelines(ctx, jobID)
-	hadCheckpoints := slices.ContainsFunc(rows, func(row state.Pipeline) bool { return row.ID == int64(p.ID) && row.LastCheckpoint > 0 })
-	if err != nil || !hadCheckpoints {
+	hadLater := slices.ContainsFunc(rows, func(row state.Pipeline) bool { return row.ID == int64(p.ID) && row.LastCheckpoint > m.Checkpoint })
+	if err != nil || !hadLater {
 		return err
 	}
 	traits := p.Source.Source.Traits()
