@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
@@ -73,6 +74,7 @@ type published struct {
 	rerun Rerun
 	// unconfirmed indicates that some of the rows may only be prepared.
 	unconfirmed bool
+	onlyNew     bool // see plugin.SourceTraits
 }
 
 // remark is what the error of a failed job adds: how many rows are in the targets, and what to do about them. staging
@@ -103,6 +105,9 @@ func remark(jobID string, all []published, staging string) string {
 	switch {
 	case rows == 0:
 		return ""
+	case slices.ContainsFunc(all, func(p published) bool { return p.onlyNew }):
+		return text + fmt.Sprintf("Resume job %s after fixing the cause. If it cannot finish, empty its targets and reset its "+
+			"position with seikan jobs forget (seikan job forget on a cluster)", jobID)
 	case pipelines[rerunRepeats] > 0:
 		return text + fmt.Sprintf("Running the job again adds %s again: delete %s first", them, them)
 	case pipelines[rerunDoubles] > 0 && unconfirmed:
@@ -185,7 +190,7 @@ func (r *LocalRun) publishedRows(ctx context.Context) []published {
 			rows = max(rows, task.Sum(r.lastCounters[p.ID], "SinkWriteCount"))
 			r.mu.Unlock()
 		}
-		all = append(all, published{rows, rerun, mayLackCommits(ctx, r.local.Jobs, r.job.ID, p.ID)})
+		all = append(all, published{rows, rerun, mayLackCommits(ctx, r.local.Jobs, r.job.ID, p.ID), p.Source.Source.Traits().OnlyNew})
 	}
 	return all
 }
@@ -213,7 +218,7 @@ func (l *leadership) publishedRemark(ctx context.Context, jobID string) string {
 		if p.Direct {
 			rows = max(rows, l.counters.written(jobID, p.ID))
 		}
-		all = append(all, published{rows, p.Rerun, mayLackCommits(ctx, l.jobs, jobID, p.ID)})
+		all = append(all, published{rows, p.Rerun, mayLackCommits(ctx, l.jobs, jobID, p.ID), p.OnlyNew})
 	}
 	return replaceRemark(ctx, l.jobs.Notes(jobID), jobID, all)
 }

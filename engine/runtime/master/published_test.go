@@ -12,11 +12,13 @@ func TestAFailedJobSaysWhatItLeftBehind(t *testing.T) {
 		want string
 	}{
 		{nil, ""},
-		{[]published{{3, rerunDoubles, true}}, "3 rows are prepared or committed: the last commit is not known to have succeeded. Resume"},
-		{[]published{{0, rerunDoubles, false}, {7, rerunHarmless, false}}, ""},
-		{[]published{{1200, rerunDoubles, false}, {3, rerunReplaces, false}}, "1203 rows are already in the target. Resume job 5 after"},
-		{[]published{{1, rerunReplaces, false}}, "1 row is already in the target. Submitting the job again replaces it"},
-		{[]published{{2, rerunRepeats, false}, {1, rerunDoubles, false}}, "3 rows are already in the target. Running the job again adds them again"},
+		{[]published{{3, rerunDoubles, true, false}}, "3 rows are prepared or committed: the last commit is not known to have succeeded. Resume"},
+		{[]published{{2, rerunDoubles, false, true}}, "2 rows are already in the target. Resume job 5 after fixing the cause. " +
+			"If it cannot finish, empty its targets and reset its position with seikan jobs forget (seikan job forget on a cluster)"},
+		{[]published{{0, rerunDoubles, false, false}, {7, rerunHarmless, false, false}}, ""},
+		{[]published{{1200, rerunDoubles, false, false}, {3, rerunReplaces, false, false}}, "1203 rows are already in the target. Resume job 5 after"},
+		{[]published{{1, rerunReplaces, false, false}}, "1 row is already in the target. Submitting the job again replaces it"},
+		{[]published{{2, rerunRepeats, false, false}, {1, rerunDoubles, false, false}}, "3 rows are already in the target. Running the job again adds them again"},
 	} {
 		if got := remark("5", c.all, ""); !strings.Contains(got, c.want) || (c.want == "" && got != "") {
 			t.Errorf("%v: %q, want %q", c.all, got, c.want)
@@ -26,7 +28,7 @@ func TestAFailedJobSaysWhatItLeftBehind(t *testing.T) {
 
 func TestStagedRowsAreNotSaidToBeInTheTarget(t *testing.T) {
 	t.Parallel()
-	got := remark("5", []published{{5000, rerunReplaces, false}}, "t_new")
+	got := remark("5", []published{{5000, rerunReplaces, false, false}}, "t_new")
 	if strings.Contains(got, "in the target") || !strings.Contains(got, "such as t_new, have not replaced the old data") {
 		t.Errorf("the remark is %q", got)
 	}

@@ -174,6 +174,8 @@ type PipelineSummary struct {
 	// Rerun and Direct say what a failure leaves behind, see rerunOf.
 	Rerun  Rerun `json:"rerun,omitempty"`
 	Direct bool  `json:"direct,omitempty"`
+	// OnlyNew is the trait of the source.
+	OnlyNew bool `json:"only_new,omitempty"`
 	// MoveWaits is plan.Pipeline.MoveWaits.
 	MoveWaits bool `json:"move_waits,omitempty"`
 }

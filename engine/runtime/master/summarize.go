@@ -43,6 +43,7 @@ func Summarize(p *plan.Plan) *PlanSummary {
 			Paths:       bound.Paths,
 			Rerun:       rerun,
 			Direct:      direct,
+			OnlyNew:     pl.Source.Source.Traits().OnlyNew,
 			MoveWaits:   pl.MoveWaits(),
 		})
 	}
