@@ -113,6 +113,9 @@ func (s *Source) describe(ctx context.Context, conn *sql.Conn, job plugin.Job, o
 	s.markLocalTimes()
 	s.readIntegerTimes(job, opts)
 	s.reportZone(conn, job.Report)
+	if err := s.reportIgnoredOffsets(ctx, conn, job.Report); err != nil {
+		return err
+	}
 	s.reportInvisibleColumns(job.Report)
 	s.readVerbatim(job)
 	if err := s.fitTypes(ctx, conn, job); err != nil {

@@ -3,10 +3,12 @@
 package source
 
 import (
+	"database/sql"
 	"testing"
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/jdbctest"
+	"seikan/engine/foundation/report"
 )
 
 func TestMySQLQueriesRunInTheZoneOfTheURL(t *testing.T) {
@@ -32,6 +34,26 @@ func TestMySQLQueriesRunInTheZoneOfTheURL(t *testing.T) {
 		err = conn.QueryRowContext(t.Context(), "SELECT MIN(at) FROM t WHERE at > "+s.dialect.Compared(1, s.Tables()[0].Columns[0]), "2026-01-01 03:59:59.999").Scan(&next)
 		if err != nil || next != "2026-01-01 04:00:00.000" {
 			t.Errorf("got %q, %v", next, err)
+		}
+	})
+}
+
+func TestAnOffsetIsObeyedOrReported(t *testing.T) {
+	t.Parallel()
+	jdbctest.OnMySQL(t, func(t *testing.T, db string) {
+		jdbctest.Exec(t, db, "CREATE TABLE t (at timestamp NULL)", "INSERT INTO t VALUES ('2026-01-01 01:00:00')")
+		const start = "'2026-01-01 02:00:00+02:00'"
+		const remedy = "CONVERT_TZ(LEFT(" + start + ", 19), RIGHT(" + start + ", 6), @@time_zone)"
+		for _, limit := range []string{start, remedy, "'2026-01-01 00:00:00+00:00'"} {
+			text := `query = "select * from t where at >= ` + limit + `"`
+			s := mustSource(t, db, text).(*Source)
+			reported := false
+			err := s.WithConnection(t.Context(), func(conn *sql.Conn) error {
+				return s.reportIgnoredOffsets(t.Context(), conn, func(report.Difference) { reported = true })
+			})
+			if missed := len(read(t, db, text)) == 0; err != nil || missed != reported {
+				t.Errorf("%s: missed: %t, reported: %t, %v", limit, missed, reported, err)
+			}
 		}
 	})
 }
