@@ -16,11 +16,12 @@ import (
 
 // activityQuery returns rows of a kind, a text and a time in seconds. Its argument is a random number, by which the query finds itself.
 //
-// NOW() is the start of a statement, so a transaction counts once it writes or locks, and so does a write that has yet to reach
-// InnoDB. The server does not say which databases a transaction has changed. trx_started is in the zone of the server's host.
+// The server does not say which databases a transaction has changed, so all count that write or lock, as does a write that has yet to
+// reach InnoDB. One that has only read counts if its session uses this database. trx_started is in the zone of the server's host.
 const activityQuery = `SELECT IF(trx_query LIKE '%%%d%%', 'own', 'open'), CONCAT('session ', trx_mysql_thread_id),
   TIMESTAMPDIFF(SECOND, '1970-01-01', CONVERT_TZ(trx_started, 'SYSTEM', '+00:00'))
 FROM information_schema.innodb_trx WHERE trx_mysql_thread_id = CONNECTION_ID() OR trx_rows_modified > 0 OR trx_lock_structs > 0
+  OR (trx_is_read_only = 0 AND trx_mysql_thread_id IN (SELECT id FROM information_schema.processlist WHERE db = DATABASE()))
 UNION ALL SELECT 'open', CONCAT('session ', id), UNIX_TIMESTAMP() - time FROM information_schema.processlist
   WHERE id <> CONNECTION_ID() AND LOWER(LEFT(info, 500)) REGEXP '(^|[*]/)[[:space:]]*(insert|update|replace|load)'
 UNION ALL SELECT 'now', '', UNIX_TIMESTAMP()

@@ -31,7 +31,8 @@ func TestATimeCursorDoesNotPassAnOpenTransaction(t *testing.T) {
 				zone, identify = "SET TIME ZONE -8", "SELECT pg_backend_pid()"
 				analyze = "ANALYZE t"
 			}
-			jdbctest.Exec(t, db, append(setup, "GRANT SELECT ON t TO reader", "INSERT INTO t VALUES (1, '2020-01-01', '2020-01-01')")...)
+			jdbctest.Exec(t, db, append(setup, "GRANT SELECT ON t TO reader", "INSERT INTO t VALUES (1, '2020-01-01', '2020-01-01')",
+				"INSERT INTO t VALUES (0, '2019-01-01', '2019-01-01')")...)
 			slow, session := beginIn(t, db, zone, "INSERT INTO t (id) VALUES (2)"), ""
 			if err := slow.QueryRowContext(t.Context(), identify).Scan(&session); err != nil {
 				t.Fatal(err)
@@ -42,12 +43,12 @@ func TestATimeCursorDoesNotPassAnOpenTransaction(t *testing.T) {
 				job                                *earlier
 				db, column, during, warning, after string
 			}{
-				{&earlier{}, db, "instant", "1", "session " + session + " ", "2 3 4 5"},
-				{&earlier{}, db, "wall", "1", "session " + session + " ", "2 3 4 5"},
-				{&earlier{overwrites: true}, db, "instant", "1 3 4 5", "", "2 3 4 5"},
-				{&earlier{overwrites: true}, unprivileged, "wall", "1 3 4 5", "", "2 3 4 5"},
-				{&earlier{overwrites: true}, unprivileged, "wall, incremental_overlap = 0", "1 3 4 5", "", "5"},
-				{&earlier{}, unprivileged, "wall", "1 3 4 5", "does not reveal", ""},
+				{&earlier{}, db, "instant", "0 1", "session " + session + " ", "2 3 4 5"},
+				{&earlier{}, db, "wall", "0 1", "session " + session + " ", "2 3 4 5"},
+				{&earlier{overwrites: true}, db, "instant", "0 1 3 4 5", "", "2 3 4 5"},
+				{&earlier{overwrites: true}, unprivileged, "wall", "0 1 3 4 5", "", "2 3 4 5"},
+				{&earlier{overwrites: true}, unprivileged, "wall, incremental_overlap = 0", "0 1 3 4 5", "", "5"},
+				{&earlier{}, unprivileged, "wall", "0 1 3 4 5", "does not reveal", ""},
 			}
 			const options = "table_path = t, split.size = 1, incremental_column = "
 			for i, c := range cases {
@@ -72,8 +73,14 @@ func TestATimeCursorDoesNotPassAnOpenTransaction(t *testing.T) {
 			if part == "postgres" {
 				return
 			}
-			jdbctest.Exec(t, db, "SET GLOBAL read_only = 1")
+			beginIn(t, db, "SELECT COUNT(*) FROM t")
+			jdbctest.Exec(t, db, "INSERT INTO t (id) VALUES (6)")
 			job := &earlier{}
+			if got := job.run(t, db, options+"instant", false); strings.Contains(got, "6") {
+				t.Errorf("a run during a transaction that has only read gets %q", got)
+			}
+			jdbctest.Exec(t, db, "SET GLOBAL read_only = 1")
+			job = &earlier{}
 			job.run(t, db, options+"wall", false)
 			if log := job.log.String(); !strings.Contains(log, "is a replica") {
 				t.Errorf("a run on a read-only server warns %q", log)

@@ -43,7 +43,7 @@ func (p *planner) step(ctx context.Context) ([]bounds, error) {
 	}
 	p.rest = nil
 	out := []bounds{{From: r.From}}
-	if r.Next > 0 && p.table.nullable && !p.table.hasBounds() {
+	if r.Next > 0 && p.table.nullable && !p.table.hasBounds() && p.until == nil { // plan adds the nulls after it has limited the last range
 		out = append(out, bounds{Null: true})
 	}
 	return out, nil
