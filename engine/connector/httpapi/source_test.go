@@ -130,6 +130,7 @@ func TestHttpIncrementalExample(t *testing.T) {
 	sh := contract.NewShell(t)
 	api := scripted(t, `/orders `, `200|Link: </a>; rel="prev", </b>; rel="next"|{"data":[`+first+`]}`, `/b `, `{"data":[`+second+`]}`,
 		`since=2024-01-02T00`, `200|Link: </b>; rel="next"|{"data":[{"id":3,"updated_at":"2025-01-01T00:00:00Z"}]}`, `/b `, "404||", // a failed run does not advance
+		`since=2024-01-02T00`, `{"data":[]}`, // the next start resumes that run first
 		`since=2024-01-02T00`, `{"data":[]}`, `since=2024-01-02T00`, `{"data":[]}`)
 	source := contract.Example(t, "http.md", 0, "https://api.example.com", api)
 	sh.Must(sh.Reads("", source, first+second))
