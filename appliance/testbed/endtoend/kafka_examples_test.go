@@ -24,7 +24,7 @@ func TestKafkaExamples(t *testing.T) {
 	broker := parts.Env(t, "kafka", "KAFKA_ADDR")["KAFKA_ADDR"]
 	e := parts.Env(t, "postgres", shelfVars["postgres"]...)
 	suffix := fmt.Sprintf("_%d", os.Getpid())
-	client, err := kgo.NewClient(kgo.SeedBrokers(broker), kgo.AllowAutoTopicCreation())
+	client, err := kgo.NewClient(kgo.SeedBrokers(broker), kgo.AllowAutoTopicCreation(), kgo.UnknownTopicRetries(newTopicRetries))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -72,7 +72,8 @@ func changeShelf(t *testing.T, name string) *shelf {
 // topicShelf returns topics of the broker at address. messages returns what is written for row i, in order.
 func topicShelf(t *testing.T, name, address, format string, messages func(i int) []any) *shelf {
 	t.Helper()
-	client, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.RecordPartitioner(kgo.ManualPartitioner()))
+	client, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.RecordPartitioner(kgo.ManualPartitioner()),
+		kgo.UnknownTopicRetries(newTopicRetries))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -167,3 +168,6 @@ func messages(t *testing.T, address, topic string) (values [][]byte) {
 	}
 	return values
 }
+
+// newTopicRetries gives a broker that has just started the time to announce a new topic.
+const newTopicRetries = 100

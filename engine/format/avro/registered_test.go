@@ -5,6 +5,7 @@ package avro
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -24,7 +25,7 @@ import (
 func topic(t *testing.T) (client *sr.Client, name, options string) {
 	t.Helper()
 	url := parts.Env(t, "apicurio", "APICURIO_URL")["APICURIO_URL"]
-	client, err := sr.NewClient(sr.URLs(url))
+	client, err := sr.NewClient(sr.URLs(url), sr.HTTPClient(&http.Client{Timeout: time.Minute})) // the first request is slow
 	if err != nil {
 		t.Fatal(err)
 	}

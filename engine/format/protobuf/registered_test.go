@@ -5,6 +5,7 @@ package protobuf
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -20,7 +21,7 @@ import (
 func TestSchemaOfRegistry(t *testing.T) {
 	t.Parallel()
 	url := parts.Env(t, "apicurio", "APICURIO_URL")["APICURIO_URL"]
-	client, err := sr.NewClient(sr.URLs(url))
+	client, err := sr.NewClient(sr.URLs(url), sr.HTTPClient(&http.Client{Timeout: time.Minute})) // the first request is slow
 	if err != nil {
 		t.Fatal(err)
 	}
