@@ -61,6 +61,7 @@ type jobView struct {
 	Checkpoints     []checkpointView `json:"checkpoints,omitempty"`
 	Runs            []runView        `json:"runs,omitempty"`
 	Events          []eventView      `json:"events,omitempty"`
+	Resumed         *jobView         `json:"resumed,omitempty"` // the interrupted job that the same command has completed first
 }
 
 type pipelineView struct {
@@ -194,16 +195,27 @@ func fullView(ctx context.Context, l jobStore, id string) (jobView, error) {
 	return v, nil
 }
 
-func showJob(ctx context.Context, t *terminal, l jobStore, id, output string) error {
+// reportedView is fullView with the report of the job's last run.
+func reportedView(ctx context.Context, l jobStore, id string) (*jobView, error) {
 	v, err := fullView(ctx, l, id)
 	if err != nil {
-		return err
+		return nil, err
 	}
+	v.Report, err = storedReport(ctx, l, v.ID, v.Run)
+	return &v, err
+}
+
+func showJob(ctx context.Context, t *terminal, l jobStore, id, output string) error {
 	if output == "json" {
-		if v.Report, err = storedReport(ctx, l, v.ID, v.Run); err != nil {
+		v, err := reportedView(ctx, l, id)
+		if err != nil {
 			return err
 		}
 		return printJSON(t, v)
+	}
+	v, err := fullView(ctx, l, id)
+	if err != nil {
+		return err
 	}
 	if t.out.screen {
 		t.job.Store(shownIn(l, v.ID, v.Name))

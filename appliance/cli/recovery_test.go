@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -121,7 +122,7 @@ func TestP16ASavedJobRecoversAfterItsTimeLimit(t *testing.T) {
 }
 
 func TestP16TheSameCommandRecoversAfterAKill(t *testing.T) {
-	eachTarget(t, func(d secondDay, _ bool) {
+	eachTarget(t, func(d secondDay, upserts bool) {
 		d.write(slowly, "x")
 		p := d.begin(d.command("run", "j.conf"))
 		d.awaitRows(p)
@@ -129,8 +130,22 @@ func TestP16TheSameCommandRecoversAfterAKill(t *testing.T) {
 		p.wait()
 		d.execute("in.db", "INSERT INTO a VALUES (0, 1, 301)")
 		d.write("", "x")
-		d.output(0, "run", "j.conf")
+		output := d.finish(d.command("run", "j.conf", "-o", "json")).out
 		d.expect("out.db", countsOfA, "301 301")
+
+		var printed struct {
+			Written int
+			Resumed struct {
+				Written int
+				Report  map[string]any
+			}
+		}
+		if err := json.Unmarshal([]byte(output), &printed); err != nil {
+			d.t.Fatal(err)
+		}
+		if hasReport := printed.Resumed.Report != nil; hasReport == upserts || printed.Written+printed.Resumed.Written != 301 {
+			d.t.Errorf("the output does not account for each run:\n%s", output)
+		}
 	})
 }
 

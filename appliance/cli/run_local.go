@@ -60,16 +60,30 @@ type localRun struct {
 	run      *master.LocalRun
 	plan     *plan.Plan
 	finished bool
+	view     *jobView // of the ended job, for -o json
 }
 
 // runJob runs a job to its end and returns the exit code.
 func runJob(ctx context.Context, t *terminal, request runRequest, kind runKind) int {
-	r := &localRun{runRequest: request, kind: kind, t: t}
-	code := r.opened(ctx, r.execute)
-	if r.startsAgain(code) {
-		return runJob(ctx, t, request, kind)
+	var printed *jobView
+	for {
+		r := &localRun{runRequest: request, kind: kind, t: t}
+		code := r.opened(ctx, r.execute)
+		if r.view != nil {
+			r.view.Resumed = printed
+			printed = r.view
+		}
+		if r.startsAgain(code) {
+			continue
+		}
+		if printed == nil {
+			return code
+		}
+		if err := printJSON(t, printed); err != nil {
+			return cmp.Or(code, r.fail(err))
+		}
+		return code
 	}
-	return code
 }
 
 // startsAgain reports whether a new run follows, because this one has read only what was new before its interruption. A schedule
@@ -146,8 +160,8 @@ func (r *localRun) execute(ctx context.Context) int {
 	}
 	code = r.kind.end(ctx, r, out)
 	r.finished = out.Job.Status == state.Finished
-	if r.json && !r.startsAgain(code) {
-		if err := showJob(context.WithoutCancel(ctx), r.t, r.store(), id, "json"); err != nil {
+	if r.json {
+		if r.view, err = reportedView(context.WithoutCancel(ctx), r.store(), id); err != nil {
 			return cmp.Or(code, r.fail(err))
 		}
 	}

@@ -2,16 +2,12 @@ package source
 
 import (
 	"cmp"
-	"context"
 	"database/sql"
-	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/advice"
-	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/fit"
@@ -64,34 +60,4 @@ func (s *Source) reportZone(conn *sql.Conn, to report.Reporter) {
 			})
 		}
 	}
-}
-
-// comparedOffset matches a comparison with a time that has an offset, such as the limit of a run's period.
-var comparedOffset = lazyregexp.New(`(?i)(?:[<>=]|\bbetween)\s*('\d{4}-\d\d-\d\d[ T][\d:.]+)([+-]\d\d:\d\d)'`)
-
-// reportIgnoredOffsets reports the queries in which the server takes such a time for another instant, as MariaDB does.
-func (s *Source) reportIgnoredOffsets(ctx context.Context, conn *sql.Conn, to report.Reporter) error {
-	if s.dialect.Traits().Flavor != sqltext.MySQL {
-		return nil
-	}
-	for _, t := range s.tables {
-		for _, found := range comparedOffset.FindAllStringSubmatch(t.from, -1) {
-			probe := fmt.Sprintf("SELECT CAST(%[1]s%[2]s' AS DATETIME) = CONVERT_TZ(CAST(%[1]s' AS DATETIME), '%[2]s', @@time_zone)",
-				found[1], found[2])
-			var isSame sql.NullBool
-			if err := conn.QueryRowContext(ctx, probe).Scan(&isSame); err != nil {
-				return dialect.Failed(s.dialect, err, probe)
-			}
-			if isSame.Bool {
-				continue
-			}
-			to(report.Difference{
-				Code:   report.ReadIncomplete,
-				Table:  t.schema.Table(),
-				Cause:  "the server ignores the offset of a time in the job's SQL, so it may select the rows of other hours",
-				Remedy: "replace each such time t by CONVERT_TZ(LEFT(t, 19), RIGHT(t, 6), @@time_zone), or by LEFT(t, 19) for a local time",
-			})
-		}
-	}
-	return nil
 }

@@ -40,12 +40,11 @@ func TestMySQLQueriesRunInTheZoneOfTheURL(t *testing.T) {
 
 func TestAnOffsetIsObeyedOrReported(t *testing.T) {
 	t.Parallel()
-	jdbctest.OnMySQL(t, func(t *testing.T, db string) {
-		jdbctest.Exec(t, db, "CREATE TABLE t (at timestamp NULL)", "INSERT INTO t VALUES ('2026-01-01 01:00:00')")
-		const start = "'2026-01-01 02:00:00+02:00'"
-		const remedy = "CONVERT_TZ(LEFT(" + start + ", 19), RIGHT(" + start + ", 6), @@time_zone)"
-		for _, limit := range []string{start, remedy, "'2026-01-01 00:00:00+00:00'"} {
-			text := `query = "select * from t where at >= ` + limit + `"`
+	const start = "'2026-01-01 02:00:00+02:00'"
+	check := func(t *testing.T, db, column, remedy string) {
+		jdbctest.Exec(t, db, "CREATE TABLE t (at "+column+" NULL)", "INSERT INTO t VALUES ('2026-01-01 01:00:00')")
+		for _, limit := range []string{"at >= " + start, start + " <= at", "at >= " + remedy, "at >= '2026-01-01 00:00:00+00:00'"} {
+			text := `query = "select * from t where ` + limit + `"`
 			s := mustSource(t, db, text).(*Source)
 			reported := false
 			err := s.WithConnection(t.Context(), func(conn *sql.Conn) error {
@@ -55,5 +54,13 @@ func TestAnOffsetIsObeyedOrReported(t *testing.T) {
 				t.Errorf("%s: missed: %t, reported: %t, %v", limit, missed, reported, err)
 			}
 		}
+	}
+	jdbctest.OnMySQL(t, func(t *testing.T, db string) {
+		check(t, db, "timestamp", "CONVERT_TZ(LEFT("+start+", 19), RIGHT("+start+", 6), @@time_zone)")
 	})
+	for _, column := range []string{"timestamp", "timestamptz"} {
+		t.Run(column, func(t *testing.T) {
+			check(t, jdbctest.PostgresDB(t), column, "("+start+"::timestamptz AT TIME ZONE 'UTC')")
+		})
+	}
 }
