@@ -149,6 +149,31 @@ func TestP16TheSameCommandRecoversAfterAKill(t *testing.T) {
 	})
 }
 
+func TestP16ACorrectedFileIsDeliveredAndAChangedOneIsNoticed(t *testing.T) {
+	t.Parallel()
+	for _, alsoChanged := range []bool{false, true} {
+		d := newSecondDay(t, "")
+		if err := os.Mkdir(filepath.Join(d.dir, "in"), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		d.file("in/1.csv", "1,1\n")
+		d.file("in/2.csv", strings.Repeat("2,2\n", 10))
+		d.file("in/3.csv", "3,bad\n")
+		d.file("j.conf", fmt.Sprintf(`env { job.name = j, %s }
+source { LocalFile { path = in, file_format_type = csv, discovery_mode = new, schema { fields { id = int, total = int } } } }
+sink { %s }`, slowly, d.sink))
+		d.output(1, "run", "j.conf")
+		d.file("in/3.csv", "3,3\n")
+		if alsoChanged {
+			d.file("in/1.csv", "1,100\n")
+			d.says(1, "1.csv has changed since an earlier run delivered it. ", "run", "j.conf")
+		} else {
+			d.output(0, "run", "j.conf")
+		}
+		d.expect("out.db", countsOfA, "12 3")
+	}
+}
+
 // follow runs the command with which a refusal says to resume.
 func (d secondDay) follow(refusal string, flags ...string) {
 	d.t.Helper()

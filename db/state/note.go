@@ -2,6 +2,7 @@ package state
 
 import (
 	"context"
+	"strings"
 
 	"seikan/db"
 )
@@ -43,6 +44,18 @@ func (n Notes) Set(ctx context.Context, key, text string) error {
 func (n Notes) insert(key, text string) db.Statement {
 	return db.S("INSERT INTO save_mode(job_id, sink, table_name, done_ms) VALUES (?, ?, ?, ?)",
 		n.jobID, notePrefix+key, text, n.jobs.now().UnixMilli())
+}
+
+// WithPrefix returns the texts of all keys that begin with a prefix, by the rest of the key.
+func (n Notes) WithPrefix(ctx context.Context, prefix string) (map[string]string, error) {
+	prefix = notePrefix + prefix
+	rows, err := n.jobs.query(ctx, "SELECT sink, table_name FROM save_mode WHERE job_id = ? AND instr(sink, ?) = 1", n.jobID, prefix)
+	texts := map[string]string{}
+	for _, r := range rows {
+		key := strings.TrimPrefix(r.text(), prefix)
+		texts[key] = r.text()
+	}
+	return texts, err
 }
 
 // Claim sets the text of a key that has none, and reports whether the key has this text.

@@ -20,6 +20,7 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"seikan/db/state"
@@ -263,7 +264,16 @@ func (l *List) Finish(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	revised, err := l.Jobs.Notes(l.JobID).WithPrefix(ctx, plugin.RevisedNote)
+	if err != nil {
+		return err
+	}
 	for key, i := range mine {
+		for unscoped, version := range revised {
+			if strings.HasSuffix(key, unscoped) {
+				i.version = version
+			}
+		}
 		mine[key] = item{version: i.version, at: at}
 	}
 	if len(mine) > 0 {

@@ -36,7 +36,11 @@ type Absolute interface{ Absolute(path string) string }
 
 // key returns a function that identifies a file among those that a job has delivered. Two tables may have the same files.
 func (t *table) key(history plugin.DeliveryHistory) func(Info) string {
-	prefix, root := history.Scope(t.schema.Table())+t.schema.Table()+"|", t.root
+	return t.keyIn(history.Scope(t.schema.Table()))
+}
+
+func (t *table) keyIn(scope string) func(Info) string {
+	prefix, root := scope+t.schema.Table()+"|", t.root
 	if a, ok := t.sys.(Absolute); ok {
 		root = a.Absolute(root)
 	}
@@ -52,24 +56,36 @@ func version(f Info) string {
 	return strconv.FormatInt(f.Size, 10) + " " + strconv.FormatInt(f.ModTime.UnixNano(), 10)
 }
 
-// selectFiles returns the files that the job reads. resumed says that it has begun to read them before.
-func (s *source) selectFiles(ctx context.Context, task plugin.Task, resumed bool) ([]listResult, error) {
-	out := make([]listResult, len(s.tables))
+// noteRevision records that a reader begins a file in another version than the run has claimed. The next run would otherwise take
+// a file that was corrected after a failure for one that has changed since its delivery.
+func (t *table) noteRevision(ctx context.Context, task plugin.Task, p piece, now Info) error {
+	hasChanged := p.Revised || now.Size != p.Size || (p.Modified != 0 && now.ModTime.UnixNano() != p.Modified)
+	if !t.onlyNew || !p.Whole || !hasChanged || task.Attempt <= 1 || task.Notes == nil {
+		return nil
+	}
+	now.Path = string(p.Path)
+	return task.Notes.Set(ctx, plugin.RevisedNote+t.keyIn("")(now), version(now))
+}
+
+// selectFiles returns the files that the job reads, and the paths of those that have changed since the run claimed them. resumed
+// says that it has begun to read them before.
+func (s *source) selectFiles(ctx context.Context, task plugin.Task, resumed bool) (out []listResult, revised map[string]bool, err error) {
+	out = make([]listResult, len(s.tables))
+	revised = map[string]bool{}
 	for i, t := range s.tables {
 		out[i] = t.found
 	}
 	if task.History == nil || !s.Traits().OnlyNew { // without earlier runs, such as in a check
-		return out, nil
+		return out, revised, nil
 	}
 	var mine map[string]string
-	var err error
 	if resumed {
 		mine, err = task.History.Claimed(ctx)
 	} else {
 		mine, err = s.claim(ctx, task)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("find the new files: %w", err)
+		return nil, nil, fmt.Errorf("find the new files: %w", err)
 	}
 	for i, t := range s.tables {
 		if !t.onlyNew {
@@ -79,8 +95,13 @@ func (s *source) selectFiles(ctx context.Context, task plugin.Task, resumed bool
 		if len(mine) > 0 {
 			key := t.key(task.History)
 			for f := range t.found.files.all() {
-				if _, is := mine[key(f)]; is {
-					out[i].files.add(f)
+				claimed, is := mine[key(f)]
+				if !is {
+					continue
+				}
+				out[i].files.add(f)
+				if claimed != version(f) {
+					revised[f.Path] = true
 				}
 			}
 		}
@@ -88,7 +109,7 @@ func (s *source) selectFiles(ctx context.Context, task plugin.Task, resumed bool
 			task.Log.Info("only new files are read", slog.String("path", t.root), slog.Int("new", out[i].files.len()), slog.Int("skipped", t.found.files.len()-out[i].files.len()))
 		}
 	}
-	return out, nil
+	return out, revised, nil
 }
 
 // claim reserves the new files for this run.

@@ -52,6 +52,11 @@ func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split)
 	if err := p.unchanged(info, resumed, !isObject && !t.found.isEntry(name)); err != nil {
 		return nil, retry.Permanent(err)
 	}
+	if split.At.Rows == 0 && !ledgerMayBeAhead { // all rows of this version reach the target
+		if err := t.noteRevision(ctx, task, p, info); err != nil {
+			return nil, err
+		}
+	}
 	f := t.file(info).counted(ctx, split.Bytes)
 	var r plugin.SplitReader
 	if t.archive == "" {

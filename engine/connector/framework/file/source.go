@@ -121,11 +121,11 @@ type discoveryCursor struct {
 const stateVersion = 1
 
 func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
-	files, err := s.selectFiles(ctx, task, state != nil)
+	files, revised, err := s.selectFiles(ctx, task, state != nil)
 	if err != nil {
 		return nil, err
 	}
-	e := &enumerator{source: s, task: task, found: files}
+	e := &enumerator{source: s, task: task, found: files, revised: revised}
 	if state != nil {
 		if state.Version != stateVersion {
 			return nil, fmt.Errorf("the saved state of %s has version %d, but this program reads only version %d; restore with the version that saved it", s.connector.Name, state.Version, stateVersion)
@@ -152,10 +152,11 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 }
 
 type enumerator struct {
-	source *source
-	task   plugin.Task
-	found  []listResult // files to read, by table
-	at     discoveryCursor
+	source  *source
+	task    plugin.Task
+	found   []listResult    // files to read, by table
+	revised map[string]bool // see selectFiles
+	at      discoveryCursor
 }
 
 func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
@@ -229,6 +230,7 @@ type piece struct {
 	Modified int64   `json:"modified"` // nanoseconds since 1970, 0 if unknown
 	Whole    bool    `json:"whole"`    // the piece is the whole file
 	Version  Version `json:"version,omitempty"`
+	Revised  bool    `json:"revised,omitempty"` // the run has claimed another version of the file
 	plugin.Range
 }
 
@@ -240,7 +242,7 @@ func (e *enumerator) split(t *table, f Info, r plugin.Range, of int) plugin.Spli
 	if len(e.source.tables) > 1 {
 		id = fmt.Sprintf("%d:%s", e.at.Table, id)
 	}
-	p := piece{Table: e.at.Table, Path: rawPath(f.Path), Size: f.Size, Version: f.Version, Whole: of == 1, Range: r}
+	p := piece{Table: e.at.Table, Path: rawPath(f.Path), Size: f.Size, Version: f.Version, Whole: of == 1, Revised: e.revised[f.Path], Range: r}
 	if !f.ModTime.IsZero() {
 		p.Modified = f.ModTime.UnixNano()
 	}
