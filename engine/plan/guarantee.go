@@ -58,8 +58,16 @@ func (p *Pipeline) Overwrites() bool {
 func (p *Pipeline) Deliver(s *SinkNode) Delivery {
 	t := p.Source.Source.Traits()
 	t.Replayable = p.replayable(s.Replicas)
+	keepsPosition := t.Stored || t.Replayable
+	if s.Guarantee == plugin.Idempotent && t.Unbounded && keepsPosition && !s.Factory.StoresNothing {
+		return Delivery{Reason: lateUpserts}
+	}
 	return Deliver(t, s.Guarantee)
 }
+
+// lateUpserts is the guarantee of a stream of upserts without a ledger, which would refuse the writes of an earlier attempt.
+const lateUpserts = "rows since the last checkpoint may be written again, as idempotent upserts; " +
+	"a write that a frozen node or a proxy has delayed may replace a newer row"
 
 // Deliver returns the guarantee for a source with the traits t and a sink that promises g.
 func Deliver(t plugin.SourceTraits, g plugin.Guarantee) Delivery {

@@ -4,10 +4,12 @@ import (
 	"context"
 	"net"
 	"time"
+
+	"seikan/engine/foundation/tcp"
 )
 
 // Network opens the connections for Dial. Tests without a network replace it.
-var Network = (&net.Dialer{KeepAlive: 30 * time.Second}).DialContext
+var Network = (&tcp.Dialer{KeepAlive: 30 * time.Second}).DialContext
 
 // Dial connects by TCP.
 func Dial(ctx context.Context, address string, timeout time.Duration) (*Conn, error) {

@@ -31,7 +31,7 @@ const (
 var properties = propertyTable(
 	effect(ofBoth, "client.id", name(kgo.ClientID)),
 	effect(ofBoth, "request.timeout.ms", milliseconds(kgo.RequestTimeoutOverhead, 100*time.Millisecond, 15*time.Minute)),
-	effect(ofBoth, "socket.connection.setup.timeout.ms", milliseconds(kgo.DialTimeout, time.Millisecond, time.Hour)),
+	effect(ofBoth, "socket.connection.setup.timeout.ms", setDialTimeout),
 	effect(ofBoth, "connections.max.idle.ms", milliseconds(kgo.ConnIdleTimeout, 100*time.Millisecond, 15*time.Minute)),
 	effect(ofBoth, "metadata.max.age.ms", milliseconds(kgo.MetadataMaxAge, 5*time.Second, time.Hour)),
 	byName(ofBoth, "security.protocol", "sasl.mechanism", "sasl.jaas.config", "sasl.kerberos.service.name", "java.security.krb5.conf", "sasl.oauthbearer.token.endpoint.url",

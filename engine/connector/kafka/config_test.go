@@ -28,7 +28,8 @@ func connectionWith(t *testing.T, kind, text string) (*connection, []string, err
 	c, err := connectionOf(plugin.Job{}, opts)
 	if err == nil { // a TLS handshake may have to load the system's certificates, which takes long on a busy machine
 		c.timeout = wait.Timeout
-		c.options = append([]kgo.Opt{kgo.DialTimeout(wait.Timeout), kgo.RequestTimeoutOverhead(wait.Timeout)}, c.options...)
+		c.dialTimeout = wait.Timeout
+		c.options = append([]kgo.Opt{kgo.RequestTimeoutOverhead(wait.Timeout)}, c.options...)
 	}
 	var warnings []string
 	for _, w := range opts.Unused() {

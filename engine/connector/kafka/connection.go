@@ -5,6 +5,7 @@
 package kafka
 
 import (
+	"crypto/tls"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -27,9 +28,11 @@ type connection struct {
 	started   bool        // see plugin.Job
 	answered  atomic.Bool // a broker has been reached with these options
 
-	aws *amazon.Identity // nil unless the login is that of MSK
+	aws       *amazon.Identity // nil unless the login is that of MSK
+	tlsConfig *tls.Config      // nil unless encrypted
 
-	timeout time.Duration // for a token, and for the first answer of a broker unless the connection is patient
+	timeout     time.Duration // for a token, and for the first answer of a broker unless the connection is patient
+	dialTimeout time.Duration
 
 	// Properties that the source considers.
 	uncommitted bool   // isolation.level = read_uncommitted
@@ -43,7 +46,8 @@ type connection struct {
 
 // connectionOf checks the connection options. It does not connect.
 func connectionOf(job plugin.Job, opts *option.Values) (*connection, error) {
-	c := &connection{config: configOf(opts), started: job.Started, timeout: waitAtSubmit, options: []kgo.Opt{kgo.DisableClientMetrics()}}
+	c := &connection{config: configOf(opts), started: job.Started, timeout: waitAtSubmit, dialTimeout: dialTimeout}
+	c.options = []kgo.Opt{kgo.DisableClientMetrics()}
 	servers, ok := option.TextList(opts.String("bootstrap.servers"))
 	if !ok {
 		servers = strings.Split(opts.String("bootstrap.servers"), ",")
@@ -71,8 +75,5 @@ func connectionOf(job plugin.Job, opts *option.Values) (*connection, error) {
 
 // client returns a client with more options. It connects on first use.
 func (c *connection) client(more ...kgo.Opt) (*kgo.Client, error) {
-	if Dial != nil {
-		more = append(more, kgo.Dialer(Dial))
-	}
-	return kgo.NewClient(append(append([]kgo.Opt{kgo.SeedBrokers(c.servers...)}, c.options...), more...)...)
+	return kgo.NewClient(append(append([]kgo.Opt{kgo.SeedBrokers(c.servers...), kgo.Dialer(c.dial)}, c.options...), more...)...)
 }

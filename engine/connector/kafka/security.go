@@ -33,7 +33,7 @@ func (c *connection) secure(job plugin.Job) error {
 		if err != nil {
 			return err
 		}
-		c.options = append(c.options, kgo.DialTLSConfig(tls))
+		c.tlsConfig = tls
 	}
 	if c.login {
 		mechanism, err := c.mechanism(job)

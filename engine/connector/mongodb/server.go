@@ -127,9 +127,7 @@ func (s *Server) Do(ctx context.Context, f func(Client) error) error {
 func (s *Server) open(ctx context.Context) (Client, error) {
 	o := options.Client().SetAppName("seikan").SetConnectTimeout(endpoint.ConnectTimeout).SetServerSelectionTimeout(endpoint.ConnectTimeout).
 		SetWriteConcern(writeconcern.Majority()).SetReadPreference(readpref.Primary()).ApplyURI(s.uri)
-	if s.tunnel != nil {
-		o.SetDialer(s.tunnel)
-	}
+	o.SetDialer(s.tunnel) // a nil tunnel dials directly
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	var down sync.Map

@@ -77,7 +77,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 				return c, rejected[row]
 			}, retry.Permanent(err)
 		},
-		Open: func(ctx context.Context) (bulk.Sender, error) {
+		Open: func(ctx context.Context, _ plugin.Task) (bulk.Sender, error) {
 			p := &publisher{log: job.Log, report: job.Report, used: &used, flags: flags, declared: map[string]bool{}}
 			return p, p.open(ctx, b)
 		}}, err

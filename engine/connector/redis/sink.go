@@ -244,7 +244,7 @@ type master struct {
 	replies  *bufio.Reader // each is one line; the library would reset a deadline for each
 }
 
-func (s *server) open(ctx context.Context) (bulk.Sender, error) {
+func (s *server) open(ctx context.Context, task plugin.Task) (bulk.Sender, error) {
 	addrs, err := s.masters(ctx)
 	if err != nil {
 		return nil, err
@@ -257,6 +257,9 @@ func (s *server) open(ctx context.Context) (bulk.Sender, error) {
 				return nil, errors.Join(err, out.Close())
 			}
 			out.masters[addr] = &master{conn: c, addr: addr, replies: bufio.NewReaderSize(c.socket, 64<<10)}
+			if err := c.fence(task); err != nil {
+				return nil, errors.Join(classify(addr, err), out.Close())
+			}
 		}
 		out.bySlot = append(out.bySlot, out.masters[addr])
 	}

@@ -100,8 +100,8 @@ func newSink(_ context.Context, _ plugin.Job, _ *record.Schema, opts *option.Val
 	addr := address(opts)
 	return &bulk.Sink{Server: addr, Name: addr, AppendOnly: true, Encode: json.BulkEncoder,
 		Retry: &retry.Policy{First: 500 * time.Millisecond, Max: 5 * time.Second, Attempts: int(opts.Int("max_retries")) + 1},
-		Open: func(ctx context.Context) (bulk.Sender, error) {
-			conn, err := endpoint.Dial(ctx, addr, nil)
+		Open: func(ctx context.Context, _ plugin.Task) (bulk.Sender, error) {
+			conn, err := endpoint.DialOneWay(ctx, addr)
 			return sender{conn}, err
 		}}, nil
 }

@@ -212,7 +212,7 @@ func (p *pass) unwritten(ctx context.Context, deletes []Change) (rest []Change, 
 
 // sweep deletes the records that a pass has not written, or all if p is nil. No request may be in flight.
 func (w *writer) sweep(ctx context.Context, s *Sink, p *pass) error {
-	sender, err := s.Open(ctx)
+	sender, err := s.Open(ctx, w.task)
 	if err != nil {
 		return err
 	}

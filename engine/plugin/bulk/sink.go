@@ -58,7 +58,7 @@ func (f SendFunc) Send(ctx context.Context, changes []Change) error { return f(c
 func (SendFunc) Close() error { return nil }
 
 // Open returns f, for Sink.Open.
-func (f SendFunc) Open(context.Context) (Sender, error) { return f, nil }
+func (f SendFunc) Open(context.Context, plugin.Task) (Sender, error) { return f, nil }
 
 // Sink is the plugin.Sink of one table. A connector may embed it to add optional interfaces.
 type Sink struct {
@@ -70,8 +70,8 @@ type Sink struct {
 	Bind func(ctx context.Context, task plugin.Task, b *record.Batch) (Encoder, error)
 	// Begin, unless nil, is called by each writer before it encodes the first row of the table.
 	Begin func(ctx context.Context, task plugin.Task) error
-	// Open connects. ctx ends when the writer is closed.
-	Open func(ctx context.Context) (Sender, error)
+	// Open connects. ctx ends when the writer is closed. If the target allows it, Open fences off the earlier attempts of the task.
+	Open func(ctx context.Context, task plugin.Task) (Sender, error)
 	// SenderKey is equal for the tables of a Server that can share a Sender.
 	SenderKey string
 	// AppendOnly indicates that the target has no deletes. Rows of all kinds are then encoded as inserts, as a difference.

@@ -212,7 +212,7 @@ func (w *writer) deliver(pending []Change) error {
 	policy.Log = w.task.Log
 	return policy.Do(w.ctx, func() error {
 		if w.sender == nil {
-			sender, err := s.Open(w.ctx)
+			sender, err := s.Open(w.ctx, w.task)
 			if err != nil {
 				return err
 			}

@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"net"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -20,6 +19,7 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
+	"seikan/engine/foundation/tcp"
 )
 
 // MaxResponse is the size limit of a response body, in bytes.
@@ -30,7 +30,7 @@ const MaxResponse = 256 << 20
 func NewClient(config *tls.Config, connect, request time.Duration) *http.Client {
 	transport := &http.Transport{
 		Proxy:               http.ProxyFromEnvironment,
-		DialContext:         (&net.Dialer{Timeout: connect}).DialContext,
+		DialContext:         (&tcp.Dialer{Timeout: connect}).DialContext,
 		TLSClientConfig:     config,
 		TLSHandshakeTimeout: connect,
 		IdleConnTimeout:     30 * time.Second,

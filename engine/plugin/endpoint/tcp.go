@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/foundation/tcp"
 	"seikan/engine/jobfile/conf"
 )
 
@@ -18,14 +19,26 @@ const (
 	RequestTimeout = 2 * time.Minute
 )
 
-// Dial opens a TCP connection, with TLS unless config is nil. The connection is closed when ctx ends, which interrupts hung calls.
+// Dial opens a TCP connection, with TLS unless config is nil. When ctx ends, the connection is closed and its unsent bytes are
+// discarded, which interrupts hung calls.
 func Dial(ctx context.Context, addr string, config *tls.Config) (net.Conn, error) {
-	dialer := &net.Dialer{Timeout: ConnectTimeout}
-	dial := dialer.DialContext
-	if config != nil {
-		dial = (&tls.Dialer{NetDialer: dialer, Config: config}).DialContext
+	connecting, cancel := context.WithTimeout(ctx, ConnectTimeout)
+	defer cancel()
+	socket, err := new(tcp.Dialer).DialContext(connecting, "tcp", addr)
+	if err != nil {
+		return nil, Classify(err)
 	}
-	conn, err := dial(ctx, "tcp", addr)
+	conn, err := tcp.Secure(connecting, socket, addr, config)
+	if err != nil {
+		return nil, Classify(err)
+	}
+	return boundConn{conn, context.AfterFunc(ctx, func() { _ = socket.(*tcp.Conn).Abort() })}, nil
+}
+
+// DialOneWay is Dial for a protocol without acknowledgments. It never discards bytes, because a checkpoint may have counted them
+// as delivered.
+func DialOneWay(ctx context.Context, addr string) (net.Conn, error) {
+	conn, err := (&net.Dialer{Timeout: ConnectTimeout}).DialContext(ctx, "tcp", addr)
 	if err != nil {
 		return nil, Classify(err)
 	}

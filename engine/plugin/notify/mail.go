@@ -21,6 +21,7 @@ import (
 	"github.com/emersion/go-smtp"
 
 	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/tcp"
 )
 
 // Mailer sends email through an SMTP server.
@@ -55,7 +56,7 @@ func (s Mailer) Send(ctx context.Context, m Mail, now time.Time) error {
 }
 
 func (s Mailer) send(ctx context.Context, m Mail, now time.Time) error {
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", s.Server)
+	conn, err := new(tcp.Dialer).DialContext(ctx, "tcp", s.Server)
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/cloud"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/tcp"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/pathguard"
 )
@@ -115,7 +116,7 @@ func (t *Tunnel) CheckForTokens() error {
 // is permanent if another attempt cannot help.
 func (t *Tunnel) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	if t == nil {
-		return new(net.Dialer).DialContext(ctx, network, address)
+		return new(tcp.Dialer).DialContext(ctx, network, address)
 	}
 	client, err := t.connect(ctx)
 	if err != nil {

@@ -60,6 +60,7 @@ const (
 	mutantLeaseAfterJobs
 	mutantUnanswered
 	mutantReportUnnoticed
+	mutantUnsentKept
 )
 
 type knownMutant struct {
@@ -73,7 +74,8 @@ var mutants = []knownMutant{
 	{mutantRenewalResumes, "a renewal alone resumes paused tasks", 84},
 	{mutantStaleConfirmation, "an answer from before the renewal resumes paused tasks", 898},
 	{mutantLossForgotten, "an attempt is confirmed while the write of its loss is in doubt", 257},
-	{mutantPausedWhileWriting, "a task pauses while a sink without a fence retries", 299},
+	{mutantPausedWhileWriting, "a task pauses while a sink without a fence retries", 500},
+	{mutantUnsentKept, "the kernel delivers a write of an ended attempt", 8},
 	{mutantLeaseAfterJobs, "a new master reads the jobs before it renews leases", 1359},
 	{mutantReportUnnoticed, "a job rests although its task has changed", 0},
 	{mutantNotGone, "a failed attempt is followed at once, whatever still runs", 50},

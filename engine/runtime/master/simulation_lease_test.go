@@ -161,6 +161,24 @@ func (t *simTask) retryWrite(tries int) {
 	})
 }
 
+// sendLate models a write to a sink without a fence, which the kernel holds while the network is down. The end of the task or of
+// its process discards the write. (Invariant 16)
+func (t *simTask) sendLate(outage time.Duration) {
+	w := t.w.n.w
+	t.writes++
+	w.after(outage, func() {
+		t.writes--
+		if t.working() || w.mutant != mutantUnsentKept {
+			return
+		}
+		for _, o := range w.live.running[sinkKey{t.spec.JobID, t.spec.Pipeline}] {
+			if o.spec.Attempt > t.spec.Attempt && o.state == rpc.Running {
+				w.fail("P3: a write of attempt %d of %s arrives while attempt %d runs", t.spec.Attempt, t.spec.JobID, o.spec.Attempt)
+			}
+		}
+	})
+}
+
 // verdict says that a master has ended an attempt because it took a node for lost.
 type verdict struct {
 	epoch    int64

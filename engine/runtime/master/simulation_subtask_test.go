@@ -121,7 +121,9 @@ func (c *simSubtask) finishSplit() {
 func (c *simSubtask) move() {
 	w := c.t.w.n.w
 	if w.chance(20) {
-		c.t.retryWrite(w.random.IntN(40))
+		tries := w.random.IntN(40)
+		c.t.retryWrite(tries)
+		c.t.sendLate(time.Duration(tries) * 200 * time.Millisecond)
 	}
 	to := min(c.at+1+w.random.IntN(2), simRows)
 	if c.sink.kind == stagedSink {

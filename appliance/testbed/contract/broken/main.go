@@ -112,7 +112,7 @@ func inject(s *bulk.Sink, opts *option.Values) {
 			return c, err
 		}, err
 	}
-	s.Open = func(ctx context.Context) (bulk.Sender, error) {
+	s.Open = func(ctx context.Context, _ plugin.Task) (bulk.Sender, error) {
 		sender, err := open(ctx)
 		if err != nil && fault == "leaks" {
 			err = fmt.Errorf("log in with %s: %w", opts.String("auth"), err)

@@ -19,6 +19,7 @@ import (
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/tcp"
 	"seikan/engine/plugin/endpoint"
 )
 
@@ -173,7 +174,7 @@ func (c *Client) takeIdle() *connection {
 }
 
 func (c *Client) connect(ctx context.Context, server int) (*connection, error) {
-	socket, err := (&net.Dialer{Timeout: endpoint.ConnectTimeout}).DialContext(ctx, "tcp", c.addresses[server])
+	socket, err := (&tcp.Dialer{Timeout: endpoint.ConnectTimeout}).DialContext(ctx, "tcp", c.addresses[server])
 	if err != nil {
 		return nil, err
 	}

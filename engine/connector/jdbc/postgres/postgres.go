@@ -161,8 +161,8 @@ func pgConfig(c dialect.Endpoint) (*pgconn.Config, error) {
 	if zone := t.SessionZone(c.Write); zone != nil {
 		config.RuntimeParams["TimeZone"] = zone.String()
 	}
+	config.DialFunc = c.Dial
 	if c.Tunnel != nil {
-		config.DialFunc = c.Dial
 		config.LookupFunc = func(_ context.Context, host string) ([]string, error) { return []string{host}, nil } // the SSH server resolves it
 	}
 	if t.Options != "" {
