@@ -27,6 +27,8 @@ type About struct {
 type Drained struct {
 	// Awaited are the IDs of the jobs that stay on the node until they have completed their current splits.
 	Awaited []string `json:"awaited,omitempty"`
+	// Waiting has the jobs of the node that no other node can take, by ID, each with the reason.
+	Waiting map[string]string `json:"waiting,omitempty"`
 }
 
 // NodeRequest names a node, by its id or address, and what to change.

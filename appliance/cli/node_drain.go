@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"seikan/appliance/api"
 
@@ -25,6 +27,12 @@ func nodeDrainCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comm
 			result := fmt.Sprintf("node %s is draining: its tasks move to other nodes, and it accepts no new ones", args[0])
 			for _, job := range drained.Awaited {
 				result += fmt.Sprintf("\nthe drain waits for job %s to complete its current splits, because a move would repeat their rows", job)
+			}
+			for _, job := range slices.Sorted(maps.Keys(drained.Waiting)) {
+				result += fmt.Sprintf("\nno other node can take job %s, so it will wait: %s", job, drained.Waiting[job])
+			}
+			if len(drained.Waiting) > 0 {
+				result += fmt.Sprintf("\nto end the drain, run: seikan node drain %s --off", args[0])
 			}
 			return printResult(t, *output, result)
 		}}

@@ -219,6 +219,9 @@ func (g *Gossip) meet(ctx context.Context, d member.Decision) {
 		return
 	}
 	g.setList(list)
+	g.leavingMu.Lock()
+	g.announceLeaving()
+	g.leavingMu.Unlock()
 	list.TakeKey() // the key may have arrived before setList
 	g.Background.Go(func() { g.compare(ctx, list) })
 	logged := ""

@@ -16,6 +16,9 @@ type Gossip struct {
 
 	listMu sync.Mutex
 	list   *member.List
+
+	leavingMu sync.Mutex
+	leaving   bool // see SetLeaving
 }
 
 // unmet returns the addresses of nodes that gossip does not know: members of the cluster, and listed nodes that

@@ -10,7 +10,6 @@ import (
 	"seikan/appliance/cluster/member"
 	"seikan/appliance/config"
 	"seikan/db/raft"
-	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/release"
 )
 
@@ -37,14 +36,15 @@ const closeBehind = 500
 // a feature.
 func (q *Quorum) KeepVoters(ctx context.Context, has func(context.Context, release.Feature) (bool, error)) {
 	absences, advice := unreachableSince{}, adviceState{}
-	for wait := votersSoon / 2; clock.Sleep(ctx, wait) == nil; {
+	departures := &departureWatch{gossip: q.Gossip}
+	for wait := votersSoon / 2; departures.sleep(ctx, wait) == nil; {
 		wait = votersSoon
 		peers, err := q.survey(ctx)
 		if err != nil || q.passing.Load() {
 			continue
 		}
 		leader, _ := q.Raft.Leader()
-		nodes := Candidates(peers, q.Gossip.Members(), leader, absences.of(peers, time.Now()))
+		nodes := Candidates(peers, q.onlineMembers(ctx, has), leader, absences.of(peers, time.Now()))
 		step, ok := member.NextStep(nodes, q.Config.BackupCount, q.Config.VoterReplace)
 		if !ok {
 			step, ok = member.NextReplicaStep(nodes, raft.MinReplicas, q.Config.VoterReplace)
@@ -142,9 +142,9 @@ func (a unreachableSince) of(peers []raft.Peer, now time.Time) map[string]time.D
 // could vote immediately: its log is nearly up to date and its version supports the schema of the store. A node
 // that gossip does not know has an unknown role, so it is not promoted, but a voter stays one.
 func Candidates(peers []raft.Peer, here []member.Member, leader string, absent map[string]time.Duration) []member.Node {
-	roles := map[string]member.Role{}
+	online := map[string]member.Member{}
 	for _, m := range here {
-		roles[m.NodeID] = m.Role
+		online[m.NodeID] = m
 	}
 	var head uint64
 	for _, p := range peers {
@@ -154,8 +154,8 @@ func Candidates(peers []raft.Peer, here []member.Member, leader string, absent m
 	}
 	var nodes []member.Node
 	for _, p := range peers {
-		role, met := roles[p.ID]
-		n := member.Node{ID: p.ID, Role: role, Voter: p.Voter, Leader: p.ID == leader, Alive: p.Reachable, Absent: absent[p.ID]}
+		m, met := online[p.ID]
+		n := member.Node{ID: p.ID, Role: m.Role, Leaving: m.Leaving, Voter: p.Voter, Leader: p.ID == leader, Alive: p.Reachable, Absent: absent[p.ID]}
 		if !met {
 			n.Role = member.Hybrid
 		}

@@ -32,6 +32,9 @@ const (
 // draining reports whether the node accepts no tasks, because it is drained or stops.
 func (p *placement) draining() bool { return p.drained.Load() || p.stopping.Load() }
 
+// announceLeaving must follow each change of whether the node is drained or stops.
+func (p *placement) announceLeaving() { p.quorum.Gossip.SetLeaving(p.draining() && !p.restarting()) }
+
 // recallDrain continues the drain of an earlier process.
 func (p *placement) recallDrain() error {
 	_, err := os.Stat(filepath.Join(p.Config.StateDir, drainedFile))
@@ -42,6 +45,7 @@ func (p *placement) recallDrain() error {
 		return fmt.Errorf("read whether this node is drained: %w", err)
 	}
 	p.drained.Store(true)
+	p.announceLeaving()
 	p.Log.Warn("this node is still drained and accepts no tasks", "hint", p.undrainAdvice())
 	return nil
 }
@@ -64,11 +68,18 @@ func (p *placement) storeDrain(on bool) error {
 
 func (p *placement) drainNode(ctx context.Context, q api.NodeRequest) (api.Drained, error) {
 	var out api.Drained
-	_, addr, err := p.peers.Find(q.Node)
+	id, addr, err := p.peers.Find(q.Node)
 	if err != nil {
 		return out, err
 	}
+	var homeless map[string]string
+	if q.On { // a master of 0.4.0 cannot tell, and a drain needs no master
+		asking, cancel := context.WithTimeout(ctx, askReleaseWithin)
+		_ = methodHomeless.Call(asking, p.peers.ToMaster(), api.NodeRequest{Node: id}, &homeless)
+		cancel()
+	}
 	err = methodDraining.Call(ctx, p.peers.To(addr), q, &out)
+	out.Waiting = homeless
 	if err == nil && q.On {
 		p.audit(ctx, state.NodeDrained, q.Node)
 	} else if err == nil {
@@ -84,6 +95,7 @@ func (p *placement) setDraining(ctx context.Context, q api.NodeRequest) (api.Dra
 		return api.Drained{}, fmt.Errorf("record whether this node is drained: %w", err)
 	}
 	p.drained.Store(q.On)
+	p.announceLeaving()
 	p.Log.Info("drain setting changed by an administrator", "draining", q.On)
 	if p.stopping.Load() { // the setting is for the next process
 		return api.Drained{}, nil
@@ -108,7 +120,7 @@ func (p *placement) setDraining(ctx context.Context, q api.NodeRequest) (api.Dra
 }
 
 // drain waits until the master, which may be this node, has ended the tasks of this node with a checkpoint, and then
-// transfers leadership.
+// transfers leadership and its vote.
 func (p *placement) drain(ctx context.Context) {
 	patience := drainPatience
 	if end, ok := ctx.Deadline(); ok { // leave time to stop what has not ended by then
@@ -123,6 +135,22 @@ func (p *placement) drain(ctx context.Context) {
 		p.awaitRecorded(ctx)
 	}
 	p.handOver(ctx)
+	p.giveUpVote(ctx)
+}
+
+// giveUpVote waits until a spare has taken the vote of this node, if there is one.
+func (p *placement) giveUpVote(ctx context.Context) {
+	if !p.quorum.LosesVote() {
+		return
+	}
+	asking, cancel := context.WithTimeout(ctx, askReleaseWithin)
+	defer cancel()
+	if upgraded, _ := p.gate.has(asking, release.VoteHandovers); !upgraded { // the master could not tell either
+		return
+	}
+	if err := p.quorum.GiveUpVote(ctx); err != nil {
+		p.Log.Warn("this node keeps its vote; wait until the cluster has replaced it before you stop another voter", "error", err)
+	}
 }
 
 // awaitRecorded waits briefly until the master has recorded how the tasks of this node ended, which makes the worker forget them.

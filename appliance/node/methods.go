@@ -198,6 +198,9 @@ func (s *Server) masterMethods() []method {
 		serve(methodStalled, keyIfGroups, func(context.Context, api.Empty) (map[string]string, error) {
 			return s.Master.Stalled()
 		}),
+		serve(methodHomeless, keyIfGroups, func(_ context.Context, q api.NodeRequest) (map[string]string, error) {
+			return s.Master.Homeless(q.Node)
+		}),
 		serve(methodCounters, keyIfGroups, s.jobAPI.countersHere),
 		serve(methodSamples, keyIfGroups, func(_ context.Context, q api.JobRequest) ([]master.Sample, error) {
 			return s.Master.Samples(q.ID)

@@ -18,6 +18,7 @@ var (
 	methodWake           = api.NewMethod[api.Empty, api.Empty]("wake")
 	methodProgress       = api.NewMethod[api.JobRequest, api.JobProgress]("progress")
 	methodStalled        = api.NewMethod[api.Empty, map[string]string]("stalled")
+	methodHomeless       = api.NewMethod[api.NodeRequest, map[string]string]("homeless")
 	methodCounters       = api.NewMethod[[]string, map[string]map[string]int64]("counters")
 	methodSamples        = api.NewMethod[api.JobRequest, []master.Sample]("samples")
 	methodDisk           = api.NewMethod[api.Empty, api.DiskRoom]("disk")

@@ -262,13 +262,14 @@ func below(path, dir string) bool {
 // Addr returns the address at which other nodes reach this one.
 func (s *Server) Addr() string { return s.network.Advertised() }
 
-// Stop drains and closes the node: its tasks move to other nodes with a checkpoint, leadership is transferred,
-// and the node leaves.
+// Stop drains and closes the node: its tasks move to other nodes with a checkpoint, its leadership and its vote are
+// transferred, and the node leaves.
 func (s *Server) Stop(ctx context.Context) {
 	last, cancel := context.WithTimeout(ctx, 2*time.Second)
 	s.http.accounts.RecordFailures(last)
 	cancel()
 	s.placement.stopping.Store(true)
+	s.placement.announceLeaving()
 	s.placement.drain(ctx)
 	s.record.flush()
 	s.close()

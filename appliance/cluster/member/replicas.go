@@ -23,8 +23,10 @@ func NextReplicaStep(nodes []Node, least int, replaceAfter time.Duration) (Step,
 			others = append(others, n)
 		}
 	}
+	voteIsWaiting := slices.ContainsFunc(nodes, isLeavingVoter)
+	rank := func(n Node) int { return spareRank(n, replaceAfter, voteIsWaiting) }
 	slices.SortFunc(others, func(a, b Node) int {
-		return cmp.Or(cmp.Compare(spareRank(a, replaceAfter), spareRank(b, replaceAfter)), cmp.Compare(a.ID, b.ID))
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.ID, b.ID))
 	})
 	want := max(least, voters+spares)
 	kept := others[:min(len(others), want-voters)]
@@ -44,15 +46,22 @@ func NextReplicaStep(nodes []Node, least int, replaceAfter time.Duration) (Step,
 	return Step{}, false
 }
 
-// spareRank orders non-voters, best first: those that may vote, then workers, then lost ones. Among equals, a replica stays.
-func spareRank(n Node, replaceAfter time.Duration) int {
-	const worker, lost = 3, 6
+// spareRank orders non-voters, best first: those that may vote, then workers, then lost ones. Among equals, a replica stays. While a
+// voter waits to leave, a spare that cannot take its vote makes room for a node that can.
+func spareRank(n Node, replaceAfter time.Duration, voteIsWaiting bool) int {
+	const worker, lost = 5, 10
+	cannotTakeVote := n.Leaving || n.Absent > 0
 	rank := 0
 	switch {
+	case !n.NoReplica && !n.Alive && n.Absent > replaceAfter:
+		return lost
+	case voteIsWaiting && cannotTakeVote && n.Role.Votes():
+		rank = 3
+		if n.NoReplica {
+			rank = 4
+		}
 	case n.NoReplica:
 		rank = 2
-	case !n.Alive && n.Absent > replaceAfter:
-		return lost
 	case !n.Alive:
 		rank = 1
 	}

@@ -20,7 +20,13 @@ type Node struct {
 	Alive bool
 	// Absent is how long the node has not been alive.
 	Absent time.Duration
+	// Leaving is Member.Leaving.
+	Leaving bool
 }
+
+func isLeavingVoter(n Node) bool { return n.Voter && n.Leaving }
+
+func stays(n Node) bool { return n.Alive && !n.Leaving }
 
 // MaxVoters is the maximum number of voters. More would only make writes slower.
 const MaxVoters = 7
@@ -101,6 +107,8 @@ func NextStep(nodes []Node, backupCount int, replaceAfter time.Duration) (Step, 
 		reason := fmt.Sprintf("%d voters are enough", len(want))
 		if !out.Role.Votes() {
 			reason = "its role is " + string(out.Role)
+		} else if out.Leaving {
+			reason = "it is drained or stops"
 		}
 		return Step{Demote, out.ID, reason}, true
 	case in != nil:
@@ -109,8 +117,8 @@ func NextStep(nodes []Node, backupCount int, replaceAfter time.Duration) (Step, 
 	return Step{}, false
 }
 
-// Voters returns the IDs of the nodes that should vote, sorted. Voters keep their vote, and a lost one is
-// replaced only if there is a live node for it.
+// Voters returns the IDs of the nodes that should vote, sorted. Voters keep their vote, and one that is lost or
+// leaves is replaced only if there is a live node for it.
 func Voters(nodes []Node, backupCount int, replaceAfter time.Duration) []string {
 	// preference ranks nodes; 0 means that the node cannot vote now.
 	preference := func(n Node) int {
@@ -119,14 +127,18 @@ func Voters(nodes []Node, backupCount int, replaceAfter time.Duration) []string 
 			return 0
 		case n.Voter && n.Leader:
 			return 1
-		case n.Voter && n.Alive:
+		case n.Voter && stays(n):
 			return 2
-		case n.Voter && n.Absent < replaceAfter:
+		case n.Voter && !n.Alive && n.Absent < replaceAfter:
 			return 3
-		case !n.Voter && n.Alive:
+		case stays(n):
 			return 4
-		case n.Voter:
+		case n.Voter && n.Alive:
 			return 5
+		case n.Alive:
+			return 6
+		case n.Voter:
+			return 7
 		}
 		return 0
 	}
@@ -145,12 +157,37 @@ func Voters(nodes []Node, backupCount int, replaceAfter time.Duration) []string 
 	})
 	// An even number of voters tolerates no more failures, so new voters are added in pairs.
 	seats := min(Seats(eligible, backupCount), Seats(len(able), MaxVoters))
+	staying := slices.DeleteFunc(slices.Clone(able), func(n Node) bool { return !stays(n) })
+	if slices.ContainsFunc(able, isLeavingVoter) && mustShrink(seats, len(staying)) {
+		seats = Seats(len(staying), backupCount)
+		able = slices.DeleteFunc(able, func(n Node) bool { return !stays(n) && !n.Leader })
+	}
 	ids := make([]string, seats)
 	for i := range ids {
 		ids[i] = able[i].ID
 	}
 	slices.Sort(ids)
 	return ids
+}
+
+// mustShrink reports whether the nodes that stay could lose none of their own among so many voters, but one among fewer.
+func mustShrink(seats, staying int) bool {
+	const fewestTolerant = 3
+	majority := seats/2 + 1
+	return staying >= fewestTolerant && staying <= majority
+}
+
+// LosesVote reports whether a voter that leaves will be relieved of its vote, once another node leads and the spares have replicas.
+func LosesVote(nodes []Node, id string, backupCount int) bool {
+	nodes = slices.Clone(nodes)
+	leaves := false
+	for i := range nodes {
+		n := &nodes[i]
+		n.NoReplica = false
+		n.Leader = false
+		leaves = leaves || (n.ID == id && isLeavingVoter(*n))
+	}
+	return leaves && !slices.Contains(Voters(nodes, backupCount, ReplaceAfter), id)
 }
 
 // Advice returns a warning if fewer nodes may fail than backupCount asks for, or "".

@@ -35,7 +35,7 @@ func TestSeatsFollowTheBackupCount(t *testing.T) {
 }
 
 // nodes parses nodes such as "a:VL": node a is a voter and the leader. V voter, L leader, D just died, X dead
-// for long, W worker, M master.
+// for long, W worker, M master, G goes.
 func nodes(text string) []Node {
 	var out []Node
 	for f := range strings.FieldsSeq(text) {
@@ -51,6 +51,8 @@ func nodes(text string) []Node {
 				n.Alive, n.Absent = false, ReplaceAfter-1
 			case 'X':
 				n.Alive, n.Absent = false, ReplaceAfter
+			case 'G':
+				n.Leaving = true
 			case 'W':
 				n.Role = Worker
 			case 'M':
@@ -95,6 +97,12 @@ func TestNextStep(t *testing.T) {
 		{"a voter that became a worker is replaced", "a:L b:V c:VW d", 1, "promote d"},
 		{"and loses its vote", "a:L b:V c:VW d:V", 1, "demote c"},
 		{"a vote is not taken when the rest would have no majority", "a:L c:VX e:VX w:VW x:VW", 1, ""},
+		{"a voter that leaves is replaced at once", "a:L b:V c:VG d", 1, "promote d"},
+		{"and stays a member", "a:L b:V c:VG d:V", 1, "demote c"},
+		{"without a spare it keeps its vote", "a:L b:V c:VG d:G", 1, ""},
+		{"three voters never become one", "a:L b:VD c:VG", 1, ""},
+		{"five that could lose no other become three", "a:L b:V c:V d:VD e:VG", 2, "remove d"},
+		{"five that can stay five", "a:L b:V c:V d:V e:VG", 2, ""},
 		{"backup-count 0", "a:V b:L c:V", 0, "demote a"},
 		{"nobody may vote", "a:W b:W", 1, ""},
 		{"none", "", 1, ""},

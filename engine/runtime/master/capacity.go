@@ -256,6 +256,20 @@ func (d *decider) reserve(j JobSnapshot, pipeline int, p Placement) {
 	}
 }
 
+// release frees the slots of a pipeline's attempt, as a placement step.
+func (d *decider) release(j JobSnapshot, p PipelineSummary) {
+	for name, at := range j.Pipelines[p.ID].Placement {
+		i, known := d.nodeIndex[at.Node]
+		if !known {
+			continue
+		}
+		step := placementStep{node: i}
+		step.add(usageOf(j, p, name), -1)
+		d.capacities[i].add(step.usage, 1)
+		d.steps = append(d.steps, step)
+	}
+}
+
 // usageByNode returns what is taken of each node.
 func (d *decider) usageByNode() map[string]usage {
 	out := make(map[string]usage, len(d.capacities))

@@ -150,12 +150,7 @@ func (d *decider) isMovable(j JobSnapshot, p PipelineSummary) bool {
 func (d *decider) betterPlacement(j JobSnapshot, p PipelineSummary) Placement {
 	defer d.undo(len(d.steps))
 	before := d.imbalance()
-	for name, at := range j.Pipelines[p.ID].Placement {
-		release := placementStep{node: d.nodeIndex[at.Node]}
-		release.add(usageOf(j, p, name), -1)
-		d.capacities[release.node].add(release.usage, 1)
-		d.steps = append(d.steps, release)
-	}
+	d.release(j, p)
 	to, reason := d.placeIn(byShare, j, p, tasksOf(p), nil)
 	const roundingError = 1e-6
 	if !reason.IsZero() || d.imbalance() > before-roundingError {
