@@ -23,6 +23,7 @@ import (
 	"seikan/appliance/unit"
 	"seikan/db/query"
 	"seikan/db/state"
+	"seikan/engine/foundation/platform"
 	"seikan/engine/plugin/connpool"
 	"seikan/engine/runtime/crash"
 	"seikan/engine/runtime/master"
@@ -195,6 +196,7 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 		MasterChanges: s.Raft.LeaderChanges,
 		Explain:       unit.Explain,
 		Crashes:       s.crashes,
+		CPU:           worker.CPU{Used: platform.CPUTime, Limit: platform.CPULimit},
 		Event:         s.record.event(s.taskEvents()),
 		Ended:         s.record.ended,
 		JobLog:        s.jobLog,

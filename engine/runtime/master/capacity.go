@@ -19,6 +19,7 @@ type nodeCapacity struct {
 	silent bool             // the node may be lost
 	weight int              // its share of the subtasks, relative to the other nodes
 	jobs   map[string]int64 // bytes of memory reserved, by job
+	starts int              // pipelines that it starts, or that queue for it
 	usage
 }
 

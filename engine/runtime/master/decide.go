@@ -12,10 +12,9 @@ import (
 // restart of the whole cluster and upgrade all go through it.
 func Decide(s Snapshot) []Action {
 	d := newDecider(s)
-	for _, j := range s.Jobs {
-		if !isWaiting(j) {
-			d.decideJob(j)
-		}
+	d.countStarts()
+	for _, j := range inStartOrder(s.Jobs) {
+		d.decideJob(*j)
 	}
 	// Waiting jobs come last, when the running ones have reserved their capacity.
 	for _, j := range s.Jobs {

@@ -20,7 +20,8 @@
 //  2. Plan. The planner builds the plan beside the loop (planning.go) and reduces it to a [PlanSummary] (summarize.go).
 //  3. Queue. The job is PENDING until all its pipelines fit, then RUNNING (decideWaiting in decide.go, capacity.go).
 //  4. Place. Pipeline 0 runs the save modes, if there are any, and then the other pipelines start. beginAttempt in
-//     pipeline.go chooses a node for each task (placement.go), and the choice is stored as a new attempt.
+//     pipeline.go chooses a node for each task (placement.go), and the choice is stored as a new attempt when
+//     these nodes have a turn free (queue.go).
 //  5. Run. Workers receive their desired tasks and report on them (session.go; the other end is engine/runtime/worker).
 //     The pipeline's coordinator task takes the checkpoints (engine/runtime/checkpoint); the master has no part in that.
 //  6. Observe. nextStatus in attempt.go turns the reports into the pipeline's status.

@@ -61,6 +61,7 @@ const (
 	mutantUnanswered
 	mutantReportUnnoticed
 	mutantUnsentKept
+	mutantNoStartQueue
 )
 
 type knownMutant struct {

@@ -1,6 +1,7 @@
 package master
 
 import (
+	"cmp"
 	"fmt"
 
 	"seikan/db/state"
@@ -56,6 +57,11 @@ func (d *decider) beginAttempt(j JobSnapshot, p PipelineSummary, tasks []string)
 			d.emit(Hold{j.Job.ID, Wait{Detail: reason}})
 			return
 		}
+	}
+	mayQueue := j.Job.Status == state.Running && !reusable // a job that stops has a deadline
+	if mayQueue && !d.takeTurn(placement) {
+		d.emit(Hold{j.Job.ID, cmp.Or(j.Pipelines[p.ID].Outage, awaitsTurn)})
+		return
 	}
 	d.emit(Begin{
 		JobID:     j.Job.ID,

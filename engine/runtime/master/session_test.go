@@ -34,11 +34,11 @@ func withRunningJobs(t *testing.T, jobs int) *steppedMaster {
 	first := &rpc.Report{Node: rpc.NodeInfo{ID: "a", Incarnation: "a.1", Addr: "a:5801"}, Changes: true}
 	m.session = m.workers.openSession(first)
 	m.workers.admit(m.session, []*rpc.Report{first})
-	m.settle()
-	for _, spec := range m.answer().Tasks {
-		m.report(rpc.TaskReport{TaskKey: spec.TaskKey, State: rpc.Running, Counters: map[string]int64{"a": 1, "b": 1}})
+	for m.settle(); len(m.assigned) < 2*jobs; m.settle() {
+		for _, spec := range m.answer().Tasks {
+			m.report(rpc.TaskReport{TaskKey: spec.TaskKey, State: rpc.Running, Counters: map[string]int64{"a": 1, "b": 1}})
+		}
 	}
-	m.settle()
 	return m
 }
 

@@ -21,7 +21,7 @@ type simCoordinator struct {
 	manifest    *checkpoint.Manifest
 	protocol    *checkpoint.Protocol
 	enumeration *task.Enumeration
-	links       [simSubtasks]*simLink
+	links       []*simLink
 	barrier     record.Barrier // newest sent
 	drained     bool
 	try         int64            // of the newest Allocate
@@ -116,8 +116,10 @@ func (h *simCoordinator) lead() {
 			e.Splits = append(e.Splits, plugin.Split{ID: strconv.Itoa(i)})
 		}
 	}
-	h.enumeration = task.NewEnumeration(nil, simSubtasks, e)
-	h.protocol = checkpoint.NewProtocol(checkpoint.Config{Subtasks: simSubtasks, Interval: t.w.n.w.slow * t.job().spec.interval, Timeout: t.w.n.w.slow * 1200 * time.Millisecond, Tolerable: 3}, t.w.n.clock())
+	subtasks := t.job().spec.shape.Pipelines[t.spec.Pipeline-1].Parallelism
+	h.links = make([]*simLink, subtasks)
+	h.enumeration = task.NewEnumeration(nil, subtasks, e)
+	h.protocol = checkpoint.NewProtocol(checkpoint.Config{Subtasks: subtasks, Interval: t.w.n.w.slow * t.job().spec.interval, Timeout: t.w.n.w.slow * 1200 * time.Millisecond, Tolerable: 3}, t.w.n.clock())
 	t.set(rpc.Running)
 	if h.asked != nil {
 		h.tell(h.asked)

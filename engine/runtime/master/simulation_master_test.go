@@ -261,6 +261,9 @@ func (r *simLeadership) facts(jobs []JobSnapshot) Snapshot {
 			}
 		}
 	}
+	if w.crowd != nil {
+		r.addCrowd(&f)
+	}
 	return f
 }
 

@@ -192,6 +192,9 @@ func (w *world) submit(i int) {
 		spec.shape.Pipelines = append(spec.shape.Pipelines, shape)
 		spec.kinds[p+1] = sinkKind(w.random.IntN(2))
 	}
+	if w.crowd != nil {
+		w.crowd.shape(spec, i)
+	}
 	j := &jobRow{row: state.Job{ID: fmt.Sprintf("job%d", i), Status: state.Initializing, Desired: state.WantRun, RunNo: 1, RunID: fmt.Sprintf("run%d", i)}, spec: spec, pipes: map[int]*pipeRow{}, failed: map[int]map[int64]bool{}, settled: map[int]bool{}}
 	if w.streams != nil {
 		j.row.Mode = "STREAMING"

@@ -106,6 +106,7 @@ func (sw *simWorker) report() {
 	r := &rpc.Report{Node: rpc.NodeInfo{ID: sw.n.id, Incarnation: sw.n.incarnation(), Addr: sw.n.addr, Role: "master_and_worker", Slots: sw.n.slots, Draining: sw.n.draining,
 		Restarting: sw.n.draining && sw.n.restarting, Processors: sw.n.processors, Volumes: true, Completes: true, Waits: sw.n.waits()},
 		Seq: s.seq, Epoch: sw.rules.Epoch(), ObservedGeneration: sw.rules.ObservedGeneration(), Volumes: maps.Clone(sw.volumes.names)}
+	r.Node.Busy = sw.isStarved()
 	for _, t := range sw.tasks {
 		r.Tasks = append(r.Tasks, rpc.TaskReport{TaskKey: t.spec.TaskKey, Slots: t.spec.Slots, State: t.state, Error: t.err, Link: t.link, Kind: t.kind,
 			Movable: t.head != nil && t.state == rpc.Running, Rebalance: t.rebalance, Abandoned: t.abandoned})
@@ -354,7 +355,7 @@ func (sw *simWorker) start(spec rpc.TaskSpec) {
 		t.later(w.between(time.Millisecond, 50*time.Millisecond), t.prepare)
 	case rpc.Coordinator:
 		t.head = &simCoordinator{t: t}
-		t.later(w.between(time.Millisecond, 50*time.Millisecond), func() { t.head.begin(spec.Restore, t.head.lead) })
+		t.later(sw.startCost()+w.between(time.Millisecond, 50*time.Millisecond), func() { t.head.begin(spec.Restore, t.head.lead) })
 	case rpc.Settle:
 		t.head = &simCoordinator{t: t}
 		t.later(w.between(time.Millisecond, 50*time.Millisecond), func() {

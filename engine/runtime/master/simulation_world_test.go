@@ -60,6 +60,7 @@ type world struct {
 	stats      simStats
 	schedule   *simSchedule // nil: none
 	streams    *simStreams  // nil: all jobs are batch jobs
+	crowd      *simCrowd    // nil: few jobs, and servers that are always there
 }
 
 type simStats struct{ events, writes, checkpointWrites, checkpoints, restarts, moves, leaderships, stops, resumes int }

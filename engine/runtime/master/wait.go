@@ -13,6 +13,7 @@ type WaitKind string
 const (
 	ForNode     WaitKind = "node"     // such as the one that has the job's files
 	ForCapacity WaitKind = "capacity" // of any worker
+	ForTurn     WaitKind = "turn"     // in the start queue
 	Retrying    WaitKind = "retrying" // after an error; see Cluster.Outlasts
 )
 

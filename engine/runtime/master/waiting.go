@@ -32,7 +32,8 @@ func (w waitingLog) due(reasons map[string]Wait, now time.Duration) (out []strin
 		if !known {
 			j.since = now
 		}
-		if !j.logged && reason != behindAnother && now-j.since >= logWaitAfter {
+		isUsual := reason == behindAnother || reason.Kind == ForTurn
+		if !j.logged && !isUsual && now-j.since >= logWaitAfter {
 			j.logged = true
 			out = append(out, id)
 		}

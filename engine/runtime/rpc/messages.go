@@ -148,6 +148,8 @@ type NodeInfo struct {
 	Restarting bool `json:"restarting,omitempty"`
 	// Processors is the number that the node may use; 0 up to 0.3.0.
 	Processors int `json:"processors,omitempty"`
+	// Busy indicates that the node has used nearly all of its processor time in the last second. Nodes of 0.4.0 never set it.
+	Busy bool `json:"busy,omitempty"`
 	// Release is release.Current of its program; "" up to 0.2.0.
 	Release string `json:"release,omitempty"`
 	// Files identifies the file tree that the node sees: nodes with the same value see the same files. ""

@@ -14,6 +14,7 @@ func (w *Worker) nextReport(s *session, sample bool) *rpc.Report {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.refreshVolumes()
+	w.cpu.measure(w.now())
 	rules := w.lease.current()
 	r := &rpc.Report{
 		Seq:                s.next(w.now()),
@@ -59,6 +60,7 @@ func (w *Worker) nodeInfo() rpc.NodeInfo {
 	node := w.cfg.Info()
 	node.Draining = node.Draining || w.draining
 	node.Volumes = true
+	node.Busy = w.cpu.isBusy()
 	return node
 }
 

@@ -54,6 +54,8 @@ type Config struct {
 	Event func(task rpc.TaskSpec, begun bool)
 	// Ended is called with the last report of each task, with its load. It must not block; may be nil.
 	Ended func(rpc.TaskReport)
+	// CPU may be zero, and the node then reports no use of its processors.
+	CPU CPU
 	// Crashes learns which goroutines belong to which job; may be nil.
 	Crashes *crash.Recorder
 	// JobLog returns the log of one job.
@@ -78,6 +80,7 @@ type Worker struct {
 	tasksStarted  chan struct{}                // closed and replaced when tasks have been started
 	plans         map[planKey]*sharedPlan
 	volumes       volumes
+	cpu           cpuMeter
 	reportWaiters []*reportWaiter
 	draining      bool
 	resumed       chan struct{} // closed by Resume
@@ -103,6 +106,7 @@ func New(cfg Config) *Worker {
 	}
 	w := &Worker{
 		cfg:          cfg,
+		cpu:          cpuMeter{cpu: cfg.CPU},
 		tasks:        map[rpc.TaskKey]*runningTask{},
 		plans:        map[planKey]*sharedPlan{},
 		now:          leaseClock,

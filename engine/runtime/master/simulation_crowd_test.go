@@ -1,0 +1,99 @@
+package master
+
+import (
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"seikan/appliance/testbed/seeds"
+	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/rpc"
+)
+
+// The simulation with a burst of jobs, and with a change of the master. No fault makes a job fail, so all of them must finish.
+
+// simCrowd is what hinders the jobs.
+type simCrowd struct {
+	starved bool // starts take long, and too many at once cost a node its lease
+}
+
+func newCrowdedWorld(seed uint64, m mutant, jobs int, crowd *simCrowd) *world {
+	w := &world{random: rand.New(rand.NewPCG(seed, 13)), seed: seed, mutant: m, store: newStoreModel(), blobs: map[blobName]*checkpoint.Manifest{},
+		sinks: map[sinkKey]*sinkModel{}, slow: 1, lease: simLease, live: newLiveModel(), crowd: crowd}
+	w.raft.leader = -1
+	for i := range simVoters {
+		name := string(rune('a' + i))
+		w.nodes = append(w.nodes, &simNode{w: w, index: i, addr: name, id: name, rate: 1})
+	}
+	w.begin()
+	w.waiting = jobs
+	for i := range jobs {
+		w.after(3*time.Second+w.between(0, time.Second), func() { w.submit(i) })
+	}
+	w.after(w.between(3*time.Second, 8*time.Second), w.transfer)
+	return w
+}
+
+func (c *simCrowd) shape(spec *jobSpec, _ int) {
+	spec.shape.RetryTimes = 1
+	spec.shape.Pipelines = []PipelineSummary{{ID: 1, Parallelism: 1}}
+	delete(spec.kinds, 2)
+}
+
+// addCrowd completes a snapshot, and applies the mutants.
+func (r *simLeadership) addCrowd(f *Snapshot) {
+	for id, n := range f.Nodes {
+		if r.n.w.mutant == mutantNoStartQueue {
+			n.Info.Processors = 1000
+		}
+		f.Nodes[id] = n
+	}
+}
+
+func (sw *simWorker) isStarved() bool { return sw.n.w.crowd != nil && sw.n.w.crowd.starved }
+
+// startCost returns how long a coordinator that has just been assigned shares the processor with the other starts.
+func (sw *simWorker) startCost() time.Duration {
+	if !sw.isStarved() {
+		return 0
+	}
+	var cost time.Duration
+	for _, t := range sw.tasks {
+		if t.spec.Role == rpc.Coordinator && t.state == rpc.Starting {
+			cost += simLease / (2 * fewestTurns)
+		}
+	}
+	if cost > simLease {
+		sw.n.w.fail("%s starts so many pipelines that it loses its lease", sw.n.id)
+	}
+	return cost
+}
+
+func newBurstWorld(seed uint64, m mutant) *world {
+	return newCrowdedWorld(seed, m, 45, &simCrowd{starved: true})
+}
+
+func TestJobsFinishInACrowd(t *testing.T) {
+	t.Parallel()
+	for name, newWorld := range map[string]func(uint64, mutant) *world{
+		"starved nodes": newBurstWorld,
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, seed := range seeds.List(t, 4, 1000) {
+				w := newWorld(seed, mutantNone)
+				if seeds.Replaying() {
+					w.trace = t.Logf
+				}
+				if problem := w.run(); problem != "" {
+					seeds.Failed(t, seed)
+					t.Fatal(problem)
+				}
+			}
+		})
+	}
+}
+
+func TestSimulationFindsEachMutantOfACrowd(t *testing.T) {
+	t.Parallel()
+	findMutants(t, newBurstWorld, []knownMutant{{mutantNoStartQueue, "a node starts all its pipelines at once", 0}})
+}
