@@ -113,6 +113,8 @@ type NodeStatus struct {
 
 	Restarting bool       `json:"restarting,omitempty"` // it has announced its return, and is still expected
 	Usage      *NodeUsage `json:"usage,omitempty"`      // nil if the master does not tell
+
+	Unreachable []string `json:"unreachable_servers,omitempty"` // hosts and ports that other nodes reach and this one does not
 }
 
 // NodeUsage is what the master has placed on a worker.

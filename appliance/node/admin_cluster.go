@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -117,12 +118,17 @@ func (c *clusterAPI) Status(ctx context.Context) (api.ClusterStatus, error) {
 			n.Waits = v.Info.Waits
 			n.CheckpointFolder = v.Info.CheckpointFolder
 			n.Commit = v.Info.Commit
+			n.Unreachable = v.Unreachable
 		}
 		if w := low[p.ID]; w != "" && p.Reachable {
 			out.Warnings = append(out.Warnings, w)
 		}
 		if n.Waits != "" && n.Reachable {
 			out.Warnings = append(out.Warnings, n.Addr+" takes no jobs: "+n.Waits)
+		}
+		if len(n.Unreachable) > 0 && n.Reachable {
+			out.Warnings = append(out.Warnings, fmt.Sprintf("%s cannot connect to %s, which other nodes reach; check its firewall, routes and DNS",
+				n.Addr, strings.Join(n.Unreachable, ", ")))
 		}
 		out.Nodes = append(out.Nodes, n)
 	}

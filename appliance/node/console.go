@@ -64,7 +64,7 @@ func (b consoleBackend) Nodes(ctx context.Context) (consoleapi.NodeFacts, error)
 		f := &out.Nodes[i]
 		*f = consoleapi.NodeFact{ID: n.ID, Addr: n.Addr, Role: n.Role, Version: n.Version, Voter: n.Voter, Master: n.Master, Reachable: n.Reachable,
 			Draining: n.Draining, Tags: n.Tags, Slots: n.Slots, SlotsUsed: n.SlotsUsed, Tasks: n.Tasks,
-			Usage: (*consoleapi.NodeUsage)(n.Usage), Restarting: n.Restarting}
+			Usage: (*consoleapi.NodeUsage)(n.Usage), Restarting: n.Restarting, Unreachable: n.Unreachable}
 		if !n.Reachable {
 			continue
 		}

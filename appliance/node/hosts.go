@@ -143,6 +143,12 @@ func (h *hosts) Plan(ctx context.Context, addr, jobID string) (out master.Planne
 	return out, err
 }
 
+// Probe implements master.Hosts.
+func (h *hosts) Probe(ctx context.Context, addr string, servers []string) (works map[string]bool, err error) {
+	err = methodServersProbe.Call(ctx, h.s.peers.To(addr), servers, &works)
+	return works, err
+}
+
 // planHere plans a job for the master. An error is not the job's fault, so the master asks again.
 func (h *hosts) planHere(ctx context.Context, q api.JobRequest) (master.Planned, error) {
 	row, err := h.s.jobs.Job(ctx, q.ID)

@@ -242,6 +242,9 @@ func (s *Server) peerMethods() []method {
 		serve(methodConsoleTry, nodesOnly, s.hosts.tryHere),
 		serve(methodPathsExamine, nodesOnly, s.hosts.examineHere),
 		serve(methodJobPlan, nodesOnly, s.hosts.planHere),
+		serve(methodServersProbe, nodesOnly, func(ctx context.Context, servers []string) (map[string]bool, error) {
+			return master.Probe(ctx, servers), nil
+		}),
 		serve(methodSavedPlan, keyIfGroups, s.jobAPI.tryPlanHere),
 		serve(methodConnectionProbe, keyAlways, func(ctx context.Context, q state.Connection) (connection.Result, error) {
 			return s.services.Connections.Probe(ctx, q, s.jobAPI.private), nil

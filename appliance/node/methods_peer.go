@@ -49,6 +49,7 @@ var (
 	methodConsoleTry      = api.NewMethod[consoleapi.Trial, consoleapi.TrialResult]("console.try")
 	methodPathsExamine    = api.NewMethod[[]string, master.Examined]("paths.examine")
 	methodJobPlan         = api.NewMethod[api.JobRequest, master.Planned]("job.plan")
+	methodServersProbe    = api.NewMethod[[]string, map[string]bool]("servers.probe")
 	methodSavedPlan       = api.NewMethod[savedjob.Trial, savedjob.Outcome]("saved.plan")
 	methodConnectionProbe = api.NewMethod[state.Connection, connection.Result]("connection.probe")
 	methodHistorySince    = api.NewMethod[history.Cursor, history.JournalPage]("history.since")

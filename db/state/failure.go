@@ -115,6 +115,21 @@ func (j *Jobs) FailureHistory(ctx context.Context, jobID string, pipeline int64,
 	return out, err
 }
 
+// PastFailure is an attempt of a pipeline that has failed by itself.
+type PastFailure struct {
+	At   time.Time
+	Node string // Failure.Node
+}
+
+// PastFailures returns up to 500 failures of a pipeline in its current run since a time, the newest first.
+func (j *Jobs) PastFailures(ctx context.Context, jobID string, pipeline int64, since time.Time) ([]PastFailure, error) {
+	scan := func(r *row) PastFailure { return PastFailure{At: r.time(), Node: r.text()} }
+	return list(ctx, j, scan, `SELECT at_ms, coalesce(json_extract(detail, '$.node'), '') FROM event
+		WHERE job_id = ? AND at_ms >= ? AND kind = ? AND detail LIKE ? AND json_valid(detail)
+		AND run_no = (SELECT run_no FROM job WHERE id = ?) ORDER BY id DESC LIMIT 500`,
+		jobID, since.UnixMilli(), string(ReasonFailure), failureDetail(pipeline)+"%", jobID)
+}
+
 // Rebalanced returns the pipelines that were moved to balance the nodes since a time. Only their JobID and ID are set.
 func (j *Jobs) Rebalanced(ctx context.Context, since time.Time) ([]Pipeline, error) {
 	scan := func(r *row) Pipeline { return Pipeline{JobID: r.text(), ID: r.number()} }

@@ -2,11 +2,15 @@ package plan
 
 import (
 	"cmp"
+	"net"
+	"net/url"
 	"slices"
+	"strings"
 
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/sshclient"
 )
 
 // System is where a source reads or a sink writes.
@@ -14,6 +18,29 @@ type System struct {
 	Plugin     string `json:"plugin"`
 	Connection string `json:"connection,omitempty"` // the named connection
 	Address    string `json:"address,omitempty"`    // without secrets
+}
+
+// Server returns the host and port of the system's first server, or "" unless Address has both and is dialed directly.
+func (s System) Server() string {
+	scheme, address, hasScheme := strings.Cut(s.Address, "://")
+	if !hasScheme {
+		address = s.Address
+	}
+	if strings.Contains(address, sshclient.Via) {
+		return ""
+	}
+	if end := strings.IndexAny(address, "/,;?"); end >= 0 {
+		address = address[:end]
+	}
+	u, err := url.Parse("//" + address)
+	if err != nil || u.Hostname() == "" {
+		return ""
+	}
+	port := cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[scheme])
+	if port == "" {
+		return ""
+	}
+	return net.JoinHostPort(strings.ToLower(u.Hostname()), port)
 }
 
 // Flow is the tables that go from one system to another.

@@ -96,7 +96,8 @@ type NodeFact struct {
 	Stats     *rest.NodeStats // nil: it did not respond
 	Usage     *NodeUsage      // nil: the master does not tell
 
-	Restarting bool // it has announced its return, and is still expected
+	Restarting  bool     // it has announced its return, and is still expected
+	Unreachable []string // servers that other nodes reach and this one does not
 }
 
 // BackupFact is the state of the backups.

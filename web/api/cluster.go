@@ -109,6 +109,8 @@ type Node struct {
 	ConsoleURLs []string `json:"console_urls,omitempty"`
 	// Usage is missing for a node that is offline or no worker, and while the master is of 0.3.0.
 	Usage *NodeUsage `json:"usage,omitempty"`
+	// UnreachableServers are the hosts and ports that other nodes reach and this one does not. It gets their jobs last.
+	UnreachableServers []string `json:"unreachable_servers,omitempty"`
 
 	restarting bool
 }

@@ -109,7 +109,7 @@ func nodeOf(f *NodeFact, jobs map[string]*entry) Node {
 		host = f.Addr
 	}
 	n := Node{NodeID: f.ID, Addr: f.Addr, Host: host, Role: f.Role, State: "online", IsMaster: f.Master, Version: f.Version,
-		Tags: map[string]string{}, Slots: f.Slots, SlotsUsed: f.SlotsUsed, Tasks: []Task{}, restarting: f.Restarting}
+		Tags: map[string]string{}, Slots: f.Slots, SlotsUsed: f.SlotsUsed, Tasks: []Task{}, restarting: f.Restarting, UnreachableServers: f.Unreachable}
 	for k, v := range f.Tags {
 		n.Tags[k] = v
 	}

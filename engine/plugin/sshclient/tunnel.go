@@ -95,13 +95,16 @@ func (t *Tunnel) Identity() []string {
 	return append(t.settings(), t.login.Address())
 }
 
+// Via precedes the SSH server in a name that Qualify returns.
+const Via = " (via "
+
 // Qualify adds the SSH server to the name of a database, because one name means different databases behind different servers.
 // The result is part of stored state.
 func (t *Tunnel) Qualify(name string) string {
 	if t == nil {
 		return name
 	}
-	return name + " (via " + strings.ToLower(t.login.Address()) + ")"
+	return name + Via + strings.ToLower(t.login.Address()) + ")"
 }
 
 // CheckForTokens refuses a tunnel through which the node's tokens must not flow, because its server can pose as any endpoint.

@@ -34,6 +34,7 @@
 //
 // share.go defines each node's share of the subtasks, and ranks the nodes for placement. rebalance.go moves running
 // pipelines toward the shares, with the memory of balance.go. restarting.go keeps pipelines for a node that returns.
+// reach.go and probe.go find the nodes that cannot reach a server.
 //
 // # What stops two masters from starting one job
 //

@@ -41,7 +41,7 @@ type Cluster struct {
 	// Alone reports whether this is the cluster's only node, which needs no lease. It may be nil.
 	Alone func() bool
 
-	// Hosts reaches the nodes that have the local data of jobs. If it is nil, all jobs are planned on the master.
+	// Hosts reaches the other nodes. If it is nil, all jobs are planned on the master, and no routes are probed.
 	Hosts Hosts
 
 	Node  string // this node's ID
@@ -62,6 +62,7 @@ type leadership struct {
 	planner      *planner        // makes plans beside the control loop
 	counters     *jobCounters    // as reported by tasks
 	balancer     *balancer       // remembers the moves of pipelines
+	reach        *prober         // finds the nodes that cannot reach a server
 	cache        *stateCache     // decoded rows
 	agenda       *agenda         // the jobs that need a decision
 	inDoubt      inDoubt         // placements whose write got no answer
@@ -105,6 +106,7 @@ func (c *Cluster) Run(ctx context.Context) error {
 	group.Go(func() error { return l.logStats(inner) })
 	group.Go(func() error { return l.watchDepartures(inner) })
 	group.Go(func() error { return l.balancer.watch(inner) })
+	group.Go(func() error { return l.reach.watch(inner) })
 	return group.Wait()
 }
 
@@ -177,6 +179,7 @@ func (l *leadership) decide(balance *Balance) []Action {
 	actions := Decide(s)
 	l.balancer.balance.note(actions, s.Now)
 	l.noteLosses(actions)
+	l.reach.noteFailures(s, actions)
 	l.workers.publish(l.agenda.due, DesiredTasks(s), Paths(s))
 	l.agenda.close(s, actions)
 	return actions
@@ -247,10 +250,13 @@ func newLeadership(c *Cluster, jobs *state.Jobs, epoch int64) *leadership {
 		departures: departures{absent: map[string]time.Duration{}},
 	}
 	counters := newJobCounters(t)
+	workers := newWorkers(t, counters)
+	reach := newProber(t)
 	return &leadership{
 		term:       t,
-		workers:    newWorkers(t, counters),
-		planner:    newPlanner(t),
+		workers:    workers,
+		reach:      reach,
+		planner:    newPlanner(t, workers, reach),
 		counters:   counters,
 		balancer:   newBalancer(t),
 		cache:      newStateCache(jobs),

@@ -22,7 +22,7 @@ type Member struct {
 	Online   bool // as far as gossip knows
 }
 
-// Hosts gives access to the nodes for jobs with local data.
+// Hosts gives access to the nodes.
 type Hosts interface {
 	// Members lists the nodes of the cluster, online or not.
 	Members() []Member
@@ -32,6 +32,8 @@ type Hosts interface {
 	Examine(ctx context.Context, addr string, paths []string) (*Examined, error)
 	// Plan calls Cluster.PlanJob on a node.
 	Plan(ctx context.Context, addr, jobID string) (Planned, error)
+	// Probe calls the function Probe on a node. It fails for a node of 0.4.0.
+	Probe(ctx context.Context, addr string, servers []string) (map[string]bool, error)
 }
 
 // Locator finds the node of a job with local data. Any node can use it.

@@ -62,6 +62,8 @@ const (
 	mutantReportUnnoticed
 	mutantUnsentKept
 	mutantNoStartQueue
+	mutantFailuresForgotten
+	mutantRoutesForgotten
 )
 
 type knownMutant struct {

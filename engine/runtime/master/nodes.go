@@ -17,6 +17,8 @@ type NodeView struct {
 	Share    float64 `json:"Share,omitempty"`
 	// ReservedBytes is the part of Info.MemoryBytes that jobs have reserved.
 	ReservedBytes int64 `json:"ReservedBytes,omitempty"`
+	// Unreachable is NodeSnapshot.Unreachable.
+	Unreachable []string `json:"Unreachable,omitempty"`
 }
 
 // Nodes lists the workers that have reported. On other nodes the error is ErrNotMaster.
@@ -38,6 +40,7 @@ func (c *Cluster) Nodes() ([]NodeView, error) {
 			continue
 		}
 		v := NodeView{Info: n.snapshot.Info, Heard: l.now() - n.snapshot.Heard}
+		v.Unreachable = l.reach.unreachable[v.Info.Addr]
 		if i, known := d.nodeIndex[v.Info.ID]; known {
 			c := &d.capacities[i]
 			v.Slots = c.slots

@@ -42,11 +42,24 @@ func (l *leadership) observeFailure(ctx context.Context, s *observedStatus, p st
 	if err != nil || s.failures.Failures == 0 || p.Permanent {
 		return err
 	}
+	past, err := l.jobs.PastFailures(ctx, p.JobID, p.ID, time.Now().Add(-r.window()))
+	if err != nil {
+		return err
+	}
+	s.failedOn = countByNode(past)
 	s.outlasts, err = l.outlasts(ctx, p.JobID)
 	if s.outlasts && s.failures.Last == state.ReasonFailure {
 		s.outage = retryingAfter(p.Error)
 	}
 	return err
+}
+
+func countByNode(past []state.PastFailure) map[string]int {
+	counts := map[string]int{}
+	for _, f := range past {
+		counts[f.Node]++
+	}
+	return counts
 }
 
 // planRetry is the backoff of planning, before the job's own interval is known.

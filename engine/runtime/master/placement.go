@@ -220,11 +220,12 @@ type demand struct {
 	layout      layout
 	preferred   string         // ID of a node, or ""
 	parallelism int            // of the pipeline
+	failedOn    map[string]int // see PipelineSnapshot
 	siblings    map[string]int // the pipeline's subtasks so far, by node ID
 }
 
 func (d *decider) demandOf(j JobSnapshot, p PipelineSummary, group []string) demand {
-	want := demand{usage: usageOf(j, p, group...), parallelism: p.Parallelism}
+	want := demand{usage: usageOf(j, p, group...), parallelism: p.Parallelism, failedOn: j.Pipelines[p.ID].FailedOn}
 	want.free = want.slots
 	switch {
 	case p.NodeBound != "":

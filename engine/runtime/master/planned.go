@@ -95,7 +95,7 @@ func (p *planner) plan(ctx context.Context, job state.Job) (out Planned, wait Wa
 	}
 	data, tags, unreadable := hosts.Declared(ctx, job)
 	if data.Reason == "" || unreadable != nil { // planning reports a file that cannot be read
-		out = p.cluster.PlanJob(ctx, p.jobs, job)
+		out = p.planAnywhere(ctx, job)
 		if data = out.data; data.Reason == "" {
 			return out, Wait{}, nil
 		}

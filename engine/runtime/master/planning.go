@@ -25,12 +25,14 @@ const plansAtOnce = 64
 // planner makes the plans of new jobs.
 type planner struct {
 	*term
-	plans map[string]*planning // by job
-	slots chan struct{}        // holds one entry for each plan being made
+	workers *workers
+	reach   *prober
+	plans   map[string]*planning // by job
+	slots   chan struct{}        // holds one entry for each plan being made
 }
 
-func newPlanner(t *term) *planner {
-	return &planner{term: t, plans: map[string]*planning{}, slots: make(chan struct{}, plansAtOnce)}
+func newPlanner(t *term, w *workers, reach *prober) *planner {
+	return &planner{term: t, workers: w, reach: reach, plans: map[string]*planning{}, slots: make(chan struct{}, plansAtOnce)}
 }
 
 // start plans a job beside the control loop.

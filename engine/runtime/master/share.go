@@ -43,8 +43,10 @@ func (c *nodeCapacity) costOfNext(subtasks int) float64 {
 // rank says how well a node suits a demand. The fields count in their order, and false or less is better.
 type rank struct {
 	silent         bool // the node may be lost
+	unreachable    bool // it cannot connect to a server of the job
 	volumesPending bool // it has not yet named the volumes of the job's paths
 	notPreferred   bool
+	failures       int  // of this pipeline on it
 	crowded        bool // it has its share of this pipeline's subtasks
 	cost           float64
 	siblings       int // subtasks of the same pipeline
@@ -54,7 +56,8 @@ type rank struct {
 }
 
 func (d *decider) rankOf(c *nodeCapacity, j JobSnapshot, want demand) rank {
-	r := rank{silent: c.silent, slots: c.slots}
+	r := rank{silent: c.silent, slots: c.slots, failures: want.failedOn[c.node.Info.Addr]}
+	r.unreachable = c.node.misses(j.Summary.Servers)
 	_, r.volumesPending = c.node.unreportedVolume(want.paths)
 	if want.layout == bySlots {
 		return r
@@ -73,10 +76,14 @@ func (r rank) betterThan(other rank) bool {
 	switch {
 	case r.silent != other.silent:
 		return other.silent
+	case r.unreachable != other.unreachable:
+		return other.unreachable
 	case r.volumesPending != other.volumesPending:
 		return other.volumesPending
 	case r.notPreferred != other.notPreferred:
 		return other.notPreferred
+	case r.failures != other.failures:
+		return r.failures < other.failures
 	case r.crowded != other.crowded:
 		return other.crowded
 	case r.cost != other.cost:

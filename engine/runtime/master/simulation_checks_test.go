@@ -153,6 +153,8 @@ func (w *world) judgeFailed(j *jobRow) {
 	}
 	switch {
 	case j.row.Desired == state.WantCancel: // forced
+	case w.crowd != nil:
+		w.fail("%s FAILED in a crowd: %s", j.row.ID, j.row.Error)
 	case w.hung[j.row.ID]: // abandoned in the end
 	case len(w.hung) > 0 && w.nodes[0].slots > 0 && strings.HasPrefix(j.row.Error, "the savepoint took longer"): // it waited for the slots of a hung job
 	case own <= int(j.spec.shape.RetryTimes):

@@ -15,6 +15,10 @@ import (
 // simCrowd is what hinders the jobs.
 type simCrowd struct {
 	starved bool // starts take long, and too many at once cost a node its lease
+	// cutOff is the address of a node that cannot reach the database, or "". Its failures are counted, also without probes.
+	cutOff         string
+	unprobed       bool
+	cutOffFailures int
 }
 
 func newCrowdedWorld(seed uint64, m mutant, jobs int, crowd *simCrowd) *world {
@@ -37,17 +41,49 @@ func newCrowdedWorld(seed uint64, m mutant, jobs int, crowd *simCrowd) *world {
 func (c *simCrowd) shape(spec *jobSpec, _ int) {
 	spec.shape.RetryTimes = 1
 	spec.shape.Pipelines = []PipelineSummary{{ID: 1, Parallelism: 1}}
+	spec.shape.Servers = []string{databaseAddr}
 	delete(spec.kinds, 2)
 }
 
 // addCrowd completes a snapshot, and applies the mutants.
 func (r *simLeadership) addCrowd(f *Snapshot) {
+	w := r.n.w
+	if !w.crowd.unprobed {
+		r.routes.probeAll([]string{"a", "b", "c"}, func(r route) bool { return r.node != w.crowd.cutOff }, f.Now)
+	}
 	for id, n := range f.Nodes {
-		if r.n.w.mutant == mutantNoStartQueue {
+		if w.mutant == mutantNoStartQueue {
 			n.Info.Processors = 1000
+		}
+		if w.mutant != mutantRoutesForgotten {
+			n.Unreachable = r.routes.unreachable()[n.Info.Addr]
 		}
 		f.Nodes[id] = n
 	}
+	for _, j := range f.Jobs {
+		for id, attempt := range j.Pipelines {
+			if past := w.store.jobs[j.Job.ID].pipes[id].past; endedEarly(attempt.Row.Status) && w.mutant != mutantFailuresForgotten {
+				attempt.FailedOn = countByNode(past)
+			}
+			j.Pipelines[id] = attempt
+		}
+	}
+}
+
+// connect reports whether a subtask gets a connection to the database. Otherwise the subtask has failed.
+func (t *simTask) connect() bool {
+	w := t.w.n.w
+	c := w.crowd
+	if c == nil || t.w.n.addr != c.cutOff {
+		return true
+	}
+	c.cutOffFailures++
+	// Each master learns from its first failures.
+	if !c.unprobed && c.cutOffFailures > 2*fewestTurns*w.stats.leaderships {
+		w.fail("%s still gets jobs after %d have failed there", t.w.n.id, c.cutOffFailures)
+	}
+	t.fail("the database does not answer")
+	return false
 }
 
 func (sw *simWorker) isStarved() bool { return sw.n.w.crowd != nil && sw.n.w.crowd.starved }
@@ -73,10 +109,15 @@ func newBurstWorld(seed uint64, m mutant) *world {
 	return newCrowdedWorld(seed, m, 45, &simCrowd{starved: true})
 }
 
+func newCutOffWorld(seed uint64, m mutant) *world {
+	return newCrowdedWorld(seed, m, 45, &simCrowd{cutOff: "a", unprobed: seed%2 == 1})
+}
+
 func TestJobsFinishInACrowd(t *testing.T) {
 	t.Parallel()
 	for name, newWorld := range map[string]func(uint64, mutant) *world{
 		"starved nodes": newBurstWorld,
+		"a node that is cut off from the database": newCutOffWorld,
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, seed := range seeds.List(t, 4, 1000) {
@@ -96,4 +137,8 @@ func TestJobsFinishInACrowd(t *testing.T) {
 func TestSimulationFindsEachMutantOfACrowd(t *testing.T) {
 	t.Parallel()
 	findMutants(t, newBurstWorld, []knownMutant{{mutantNoStartQueue, "a node starts all its pipelines at once", 0}})
+	findMutants(t, newCutOffWorld, []knownMutant{
+		{mutantFailuresForgotten, "a retry goes to the node on which it has failed", 1},
+		{mutantRoutesForgotten, "a node that misses a server keeps getting its jobs", 0},
+	})
 }

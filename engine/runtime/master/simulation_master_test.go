@@ -33,6 +33,7 @@ type simLeadership struct {
 	losses   map[sinkKey]*Save
 	paths    []string
 	balance  *Balance
+	routes   routeMemory
 	decided  map[string]bool // nodes known at the last decision
 }
 
@@ -59,6 +60,7 @@ func (n *simNode) beginLeadership() {
 	}
 	r := &simLeadership{n: n, peers: map[string]*simPeer{}, plans: map[string]*planning{}, unsure: inDoubt{}, since: map[sinkKey]observedStatus{}, jobs: map[string]seenJob{}}
 	r.agenda = newAgenda()
+	r.routes = routeMemory{}
 	r.renewed = map[NodeInstance]time.Duration{}
 	r.losses = map[sinkKey]*Save{}
 	before := w.store.epoch
@@ -152,6 +154,7 @@ func (r *simLeadership) step() {
 		}
 		actions = r.noteMoves(f, actions)
 		r.noteLosses(f, actions)
+		r.routes.suspectFailures(f, actions)
 		first, asked := r.orders == nil, r.paths
 		if first {
 			r.orders = new(newAssignments())

@@ -36,6 +36,7 @@ type pipeRow struct {
 	names []string
 	ran   bool                 // the attempt was RUNNING before it ended
 	falls state.FailureHistory // all of the run: it is shorter than a window of retries
+	past  []state.PastFailure
 	rows  []*checkpointRow
 }
 
@@ -355,6 +356,7 @@ func (w *world) savePipeline(s state.Pipeline, fall state.FailureReason) error {
 	switch fall {
 	case state.ReasonFailure:
 		p.falls.Failures++
+		p.past = append(p.past, state.PastFailure{Node: s.Failure.Node})
 	case state.ReasonOffline:
 		p.falls.Offline++
 	case state.ReasonMoved:

@@ -38,6 +38,9 @@ func (c *simSubtask) linkUp() {
 		key := t.spec.TaskKey
 		key.Role, key.Subtask = rpc.Coordinator, 0
 		if h := n.worker.tasks[key]; h != nil && h.working() && h.head.protocol != nil {
+			if !t.connect() {
+				return
+			}
 			c.link = &simLink{w: w, head: h, chain: t}
 			c.link.up(func() { h.head.attach(c.link) })
 			t.set(rpc.Running)

@@ -44,6 +44,8 @@ type NodeSnapshot struct {
 	// Volumes names the volume of each path that the master asked about. See rpc.Report.
 	Volumes map[string]string
 	Tasks   map[rpc.TaskKey]rpc.TaskReport
+	// Unreachable are the servers that other nodes reach and this one does not, sorted.
+	Unreachable []string
 }
 
 // JobSnapshot is a job that has not ended.
@@ -76,6 +78,8 @@ type PipelineSnapshot struct {
 	Since     time.Duration        // when this master first saw the row's status
 	// SinceGeneration is the first generation of desired tasks made from that status.
 	SinceGeneration uint64
+	// FailedOn counts the recent failures of the pipeline by the address of their node, for an attempt that has ended early.
+	FailedOn map[string]int
 	// Outlasts is Cluster.Outlasts, for an attempt that has ended early.
 	Outlasts bool
 	// Outage is why the pipeline waits, from a failure until it runs again, if its job outlasts outages.
@@ -147,6 +151,8 @@ type PlanSummary struct {
 	Baseline            map[string]int64  `json:"before,omitempty"` // see BaselineCounters
 	Dag                 json.RawMessage   `json:"dag,omitempty"`    // vertices and edges, for display
 	Flows               []plan.Flow       `json:"flows,omitempty"`  // as of the start of the run
+	// Servers are the hosts and ports in Flows, sorted. Releases before 0.5.0 leave it empty.
+	Servers []string `json:"servers,omitempty"`
 	// Delivery is the weakest guarantee of all sinks, for display: exactly-once, at-least-once or best-effort.
 	Delivery string `json:"delivery,omitempty"`
 	// DeliveryReason says, for display, why a sink does not get its rows exactly once.

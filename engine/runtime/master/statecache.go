@@ -32,13 +32,14 @@ type knownJob struct {
 }
 
 // observedStatus is a status of a pipeline's attempt, and what the master noted when it first saw that status. The
-// last five fields become those of the PipelineSnapshot.
+// last fields become those of the PipelineSnapshot.
 type observedStatus struct {
 	status     state.PipelineStatus
 	attempt    int64
 	at         time.Duration
 	generation uint64
 	failures   state.FailureHistory
+	failedOn   map[string]int
 	outlasts   bool
 	outage     Wait
 }
@@ -95,6 +96,7 @@ func (l *leadership) snapshot(balance *Balance, alone bool) Snapshot {
 	defer l.mu.Unlock()
 	s := Snapshot{Now: l.now(), Lease: l.cluster.Lease, Wait: l.cluster.Wait, Balance: balance}
 	l.workers.addNodes(&s, alone)
+	l.reach.addTo(s.Nodes)
 	l.balancer.balance.observe(s)
 	for id := range l.workers.touched {
 		l.agenda.touch(id)
@@ -233,6 +235,7 @@ func (l *leadership) decode(ctx context.Context, k *knownJob, row *state.LiveJob
 			Since:           seen.at,
 			SinceGeneration: seen.generation,
 			Failures:        seen.failures,
+			FailedOn:        seen.failedOn,
 			Outlasts:        seen.outlasts,
 			Outage:          seen.outage,
 		}

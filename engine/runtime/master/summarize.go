@@ -32,6 +32,7 @@ func Summarize(p *plan.Plan) *PlanSummary {
 		Overwrites:          pluginsOf(p, func(s *plan.SinkNode) bool { return s.Overwrites }),
 		Ledgers:             pluginsOf(p, func(s *plan.SinkNode) bool { return s.Guarantee == plugin.Ledger }),
 	}
+	s.Servers = serversOf(s.Flows)
 	for _, pl := range p.Pipelines {
 		bound := pl.NodeBound()
 		rerun, direct := rerunOf(pl)

@@ -43,6 +43,14 @@ export function NodeRow(props: Props) {
       </td>
       <td className="sl">
         <Slots {...props} />
+        {node.unreachable_servers && (
+          <p className="unreachable">
+            <Status state="waiting" icon={UnplugIcon}>
+              {t('unreachable', { servers: node.unreachable_servers.join(', ') })}
+            </Status>
+            <span className="sub">{t('unreachableHint')}</span>
+          </p>
+        )}
       </td>
       <Usage usage={node.usage} />
       <td className="mt">{node.cpu_ratio != null && <Share of={node.cpu_ratio} from={0.7} text={format.percent(node.cpu_ratio)} />}</td>

@@ -33,6 +33,8 @@ export default {
   waitsForNode: '{{job}} is waiting for this node. Run {{command}} on its host to find the cause.',
   noTasks: 'No tasks. They run on the workers.',
   unusedNode: 'No tasks',
+  unreachable: "Can't connect to {{servers}}",
+  unreachableHint: "Other nodes can, so they get these jobs first. Check this node's firewall, routes and DNS.",
   slotOf: '{{job}}, slot {{slot}}',
   slotOfNode: ' {{job}}, {{node}}, slot {{slot}}',
   freeSlot: 'Free',

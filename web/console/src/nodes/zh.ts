@@ -30,6 +30,8 @@ export default {
   waitsForNode: '{{job}} 正在等待该节点。请在该主机上运行 {{command}} 排查原因。',
   noTasks: '没有任务，任务在工作节点上运行。',
   unusedNode: '没有任务',
+  unreachable: '无法连接 {{servers}}',
+  unreachableHint: '其他节点可以连接，相关作业会优先分配给它们。请检查此节点的防火墙、路由和 DNS。',
   slotOf: '{{job}}，Slot {{slot}}',
   slotOfNode: ' {{job}}，{{node}}，Slot {{slot}}',
   freeSlot: '空闲',
