@@ -53,6 +53,24 @@ func (j *Jobs) connections(ctx context.Context, where string, args ...any) ([]Co
 	return out, err
 }
 
+// RunLimitOption is the option of a connection that limits how many batch runs use it at once.
+const RunLimitOption = "max_batch_runs"
+
+// RunLimits returns the RunLimitOption of each connection that has one. The map is never nil without an error.
+func (j *Jobs) RunLimits(ctx context.Context) (map[string]int, error) {
+	rows, err := j.query(db.Weak(ctx), "SELECT name, CAST(json_extract(shown, ?1) AS INTEGER) FROM connection WHERE json_extract(shown, ?1) IS NOT NULL",
+		"$."+RunLimitOption)
+	if err != nil {
+		return nil, err
+	}
+	limits := map[string]int{}
+	for _, r := range rows {
+		name := r.text()
+		limits[name] = int(r.number())
+	}
+	return limits, nil
+}
+
 // SaveConnection adds or replaces a connection that has just been tested. It sets the owner and the times. The changes of
 // groups take effect in the same write.
 func (j *Jobs) SaveConnection(ctx context.Context, c Connection, changes ...GroupChange) error {

@@ -49,6 +49,7 @@ type Failure struct {
 	// Line of the job file as submit.Shown formats it, from 1: of the option that is wrong, or else of the plugin's block.
 	Line      int  `json:"line,omitempty"`
 	Permanent bool `json:"permanent,omitempty"` // a retry cannot fix it
+	Full      bool `json:"full,omitempty"`      // a server had no connection free
 	// Summary says what kind of error it is. Alerts show it, so it never quotes an error or a row.
 	Summary string `json:"summary,omitempty"`
 	Option  string `json:"option,omitempty"`  // of the job file, if the error is about one
@@ -119,12 +120,13 @@ func (j *Jobs) FailureHistory(ctx context.Context, jobID string, pipeline int64,
 type PastFailure struct {
 	At   time.Time
 	Node string // Failure.Node
+	Full bool   // Failure.Full
 }
 
 // PastFailures returns up to 500 failures of a pipeline in its current run since a time, the newest first.
 func (j *Jobs) PastFailures(ctx context.Context, jobID string, pipeline int64, since time.Time) ([]PastFailure, error) {
-	scan := func(r *row) PastFailure { return PastFailure{At: r.time(), Node: r.text()} }
-	return list(ctx, j, scan, `SELECT at_ms, coalesce(json_extract(detail, '$.node'), '') FROM event
+	scan := func(r *row) PastFailure { return PastFailure{At: r.time(), Node: r.text(), Full: r.number() != 0} }
+	return list(ctx, j, scan, `SELECT at_ms, coalesce(json_extract(detail, '$.node'), ''), coalesce(json_extract(detail, '$.full'), 0) FROM event
 		WHERE job_id = ? AND at_ms >= ? AND kind = ? AND detail LIKE ? AND json_valid(detail)
 		AND run_no = (SELECT run_no FROM job WHERE id = ?) ORDER BY id DESC LIMIT 500`,
 		jobID, since.UnixMilli(), string(ReasonFailure), failureDetail(pipeline)+"%", jobID)

@@ -93,7 +93,7 @@ func build(ctx context.Context, file *job.File, common plugin.Job, schemas *sche
 	plan.Warnings = problems
 	plan.Differences = report.Merge(common.Differences.Take())
 	plan.LateDifferences = common.Differences
-	plan.UsesConnections = b.connections != nil
+	plan.Connections = slices.Compact(slices.Sorted(slices.Values(b.connectionNames)))
 	plan.connections = b.connections
 	plan.OldestRelease = common.OldestRelease
 	plan.OldDefaults = common.OldDefaults
@@ -113,17 +113,18 @@ func withoutDuplicates(problems conf.Diagnostics) conf.Diagnostics {
 
 // builder holds what Build knows so far. Its methods report to problems and continue where they can.
 type builder struct {
-	file        *job.File
-	ctx         context.Context
-	env         Env
-	common      plugin.Job
-	problems    *conf.Diagnostics
-	schemas     *schemaReviewer              // may be nil
-	connections []func(context.Context) bool // see Plan
-	tables      map[*node][]*record.Schema   // the output of each source and transform that has no errors
-	source      map[*node]*SourceNode
-	transform   map[*node]*TransformNode
-	lacksSource bool // a source that connects to a system has failed
+	file            *job.File
+	ctx             context.Context
+	env             Env
+	common          plugin.Job
+	problems        *conf.Diagnostics
+	schemas         *schemaReviewer              // may be nil
+	connections     []func(context.Context) bool // see Plan
+	connectionNames []string
+	tables          map[*node][]*record.Schema // the output of each source and transform that has no errors
+	source          map[*node]*SourceNode
+	transform       map[*node]*TransformNode
+	lacksSource     bool // a source that connects to a system has failed
 }
 
 // resolveConnection gives a node the options of its named connection, or reports why that is not possible.
@@ -135,6 +136,7 @@ func (b *builder) resolveConnection(n *node) bool {
 	}
 	n.connection = n.spec().ConnectionName(n.block)
 	if n.connection != "" {
+		b.connectionNames = append(b.connectionNames, n.connection)
 		written, planned := n.block, conf.JSON(block)
 		b.connections = append(b.connections, func(ctx context.Context) bool {
 			now, err := b.common.Resolve(ctx, n.spec(), written)

@@ -19,9 +19,10 @@ import (
 
 // Plan is a job that is ready to run, with one Pipeline for each source.
 type Plan struct {
-	// UsesConnections indicates that each attempt needs a new plan, because a named connection may have changed.
-	UsesConnections bool
-	connections     []func(context.Context) (changed bool)
+	// Connections are the names of the job's connections, sorted. If there are any, each attempt needs a new plan, because they may have
+	// changed.
+	Connections []string
+	connections []func(context.Context) (changed bool)
 
 	// OldestRelease is plugin.Job.OldestRelease.
 	OldestRelease string

@@ -163,7 +163,7 @@ func (e *entry) now(live Running) Job {
 	}
 	j.count(live.Counters[j.JobID])
 	j.Waiting = live.Waiting[j.JobID]
-	if wait := live.Waits[j.JobID]; wait.Kind == master.ForNode || wait.Kind == master.ForCapacity { // an error's parts are in its event
+	if wait := live.Waits[j.JobID]; wait.Kind != "" && wait.Kind != master.Retrying { // an error's parts are in its event
 		j.WaitingParts = advice.Pack(wait.Message())
 	}
 	j.TablesOutOfSync = live.tables[j.JobID][state.TableOutOfSync]

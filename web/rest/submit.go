@@ -246,10 +246,10 @@ func (a *API) taken(ctx context.Context, r submission) (*submitted, error) {
 	return nil, nil
 }
 
-// pollsPerLook is after how many reads of its row, about three seconds, a submit asks the master whether the job waits for its node.
+// pollsPerLook is after how many reads of its row, about three seconds, a submit asks the master whether the job waits.
 const pollsPerLook = 150
 
-// initialised waits until the job is planned, or waits for its node; an error when it cannot be planned.
+// initialised waits until the job is planned, or waits for its node or a connection; an error when it cannot be planned.
 func (a *API) initialised(ctx context.Context, id string) error {
 	within, cancel := context.WithTimeout(ctx, a.cfg.InitWithin)
 	defer cancel()

@@ -85,6 +85,9 @@ func classify(addr string, err error) error {
 	} else if aboutSetup.MatchString(string(reply)) {
 		err = advice.AboutSetup(err)
 	}
+	if strings.HasPrefix(string(reply), "ERR max number of clients") {
+		err = retry.Full(err)
+	}
 	if isReply && !transient.MatchString(string(reply)) {
 		err = retry.Permanent(err)
 	}

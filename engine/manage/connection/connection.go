@@ -118,12 +118,20 @@ func usersOf(ctx context.Context, jobs *state.Jobs) (map[string][]string, error)
 	return users, err
 }
 
+// runLimit is an option of every kind of connection. The master reads it, and no plugin gets it.
+var runLimit = option.Option{Key: state.RunLimitOption, Type: option.Int, Min: 1, Max: 100_000, Group: option.Connection, Since: "0.5.0",
+	Doc: runLimitDoc}
+
+var runLimitDoc = advice.Define("How many batch runs of a cluster may use the connection at once. The others wait in order.")
+
 // Types describes the options of each kind of connection.
 func Types() (out []*option.Spec) {
 	for _, spec := range plugin.Specs("source") {
 		factory, _ := plugin.FindSource(spec.Name)
 		if factory.Connect != nil && spec.ConnectionOf == "" && len(spec.Shared().Options) > 0 {
-			out = append(out, spec.Shared())
+			shared := spec.Shared()
+			shared.Options = append(shared.Options, runLimit)
+			out = append(out, shared)
 		}
 	}
 	return out
@@ -174,11 +182,15 @@ func (s *Service) stored(ctx context.Context, name string) (state.Connection, er
 	return c, nil
 }
 
-// resolved returns the options of a stored connection, with values in place of its references.
+// resolved returns the plugin's options of a stored connection, with values in place of its references.
 func (s *Service) resolved(ctx context.Context, c state.Connection) (*option.Spec, *conf.Node, error) {
 	spec, values, err := s.open(c)
-	if err != nil || values.Get(referencesKey) == nil {
-		return spec, values, err
+	if err != nil {
+		return nil, nil, err
+	}
+	values.Remove(runLimit.Key)
+	if values.Get(referencesKey) == nil {
+		return spec, values, nil
 	}
 	values.Remove(referencesKey)
 	if err := resolve(ctx, values, s.ReadSecret); err != nil {

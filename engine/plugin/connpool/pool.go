@@ -250,6 +250,22 @@ func (p *Pool) discard(e *entry) {
 	}
 }
 
+// Kept returns the open resources of a type, whether they have a user or not. The caller has no lease, so they may be closed at any
+// time.
+func Kept[R Resource](p *Pool) (all []R) {
+	if p == nil {
+		return nil
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, e := range p.kept {
+		if r, ok := e.resource.(R); ok {
+			all = append(all, r)
+		}
+	}
+	return all
+}
+
 // Close closes resources without a user now, and the others with their last lease.
 func (p *Pool) Close() {
 	if p == nil {

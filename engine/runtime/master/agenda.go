@@ -148,6 +148,9 @@ func (d *decider) simplyRuns(j JobSnapshot) bool {
 	if j.Job.Status != state.Running || j.Job.Desired != state.WantRun || len(j.InDoubt) > 0 || j.Summary == nil {
 		return false
 	}
+	if len(j.Summary.Connections) > 0 { // see countRuns
+		return false
+	}
 	for _, p := range j.Summary.Pipelines {
 		if _, started := j.Pipelines[p.ID]; !started {
 			return false

@@ -13,6 +13,7 @@ import (
 func Decide(s Snapshot) []Action {
 	d := newDecider(s)
 	d.countStarts()
+	d.countRuns()
 	for _, j := range inStartOrder(s.Jobs) {
 		d.decideJob(*j)
 	}
@@ -51,12 +52,13 @@ type decider struct {
 	steps        []placementStep         // what was placed so far
 	layouts      map[string]layout       // by job ID, see layoutOf
 	homes        map[string]TaskLocation // node of each job's node-bound pipelines, see home
+	runs         map[string]int          // batch runs that use or await each named connection
 	queueBlocked bool                    // an earlier job waits for capacity, and later ones must not overtake it
 	actions      []Action
 }
 
 func newDecider(s Snapshot) *decider {
-	d := &decider{Snapshot: s, homes: map[string]TaskLocation{}, layouts: map[string]layout{}}
+	d := &decider{Snapshot: s, homes: map[string]TaskLocation{}, layouts: map[string]layout{}, runs: map[string]int{}}
 	d.countUsedCapacity()
 	return d
 }
@@ -139,10 +141,14 @@ func (d *decider) decideWaiting(j JobSnapshot) {
 		d.queue(j, behindAnother)
 		return
 	}
+	if d.awaitsConnection(j) {
+		return
+	}
 	reason, onlyLacksCapacity := d.fits(j)
 	mayWait := d.Wait || d.tooEarlyToReject()
 	switch {
 	case reason.IsZero():
+		d.takePlaces(j)
 		d.emit(Move{j.Job.ID, advanceTo(j, state.Running)})
 	case j.Summary.Binding != nil && !onlyLacksCapacity: // its node is offline or draining, as in a reboot
 		d.queue(j, reason)

@@ -167,15 +167,20 @@ func (l *leadership) step(ctx context.Context) (acted bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	return l.act(ctx, l.decide(balance))
+	limits, err := l.runLimits(ctx)
+	if err != nil {
+		return false, err
+	}
+	return l.act(ctx, l.decide(balance, limits))
 }
 
 // decide takes a snapshot, publishes the desired tasks and returns the actions. It waits for neither the disk nor the network.
-func (l *leadership) decide(balance *Balance) []Action {
+func (l *leadership) decide(balance *Balance, runLimits map[string]int) []Action {
 	alone := l.cluster.Alone != nil && l.cluster.Alone()
 	l.workers.deciding.Lock()
 	defer l.workers.deciding.Unlock()
 	s := l.snapshot(balance, alone)
+	s.RunLimits = runLimits
 	actions := Decide(s)
 	l.balancer.balance.note(actions, s.Now)
 	l.noteLosses(actions)

@@ -25,7 +25,7 @@ func (r *LocalRun) planOf(pipeline int) *plan.Plan {
 // prepares new targets.
 func (r *LocalRun) replan(ctx context.Context, p *plan.Pipeline, attempt int64, log *slog.Logger) error {
 	findsTables := p.Source.Source.Traits().FindsTables
-	mayHaveChanged := findsTables || r.plan.UsesConnections
+	mayHaveChanged := findsTables || len(r.plan.Connections) > 0
 	if !mayHaveChanged || r.local.Plan == nil {
 		return nil
 	}

@@ -64,6 +64,8 @@ const (
 	mutantNoStartQueue
 	mutantFailuresForgotten
 	mutantRoutesForgotten
+	mutantFullCounts
+	mutantNoRunLimit
 )
 
 type knownMutant struct {

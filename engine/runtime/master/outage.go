@@ -2,6 +2,8 @@ package master
 
 import (
 	"context"
+	"fmt"
+	"hash/crc32"
 	"math"
 	"strings"
 	"time"
@@ -36,37 +38,71 @@ func (t *term) outlasts(ctx context.Context, jobID string) (bool, error) {
 	return t.cluster.Outlasts(ctx, jobID)
 }
 
+// fullServerWithin is how long a job waits for a free connection before such failures use up its retries.
+const fullServerWithin = time.Hour
+
 // observeFailure completes s, the status of an attempt that has ended early, with the facts that decide about a retry.
 func (l *leadership) observeFailure(ctx context.Context, s *observedStatus, p state.Pipeline, r restartPolicy) (err error) {
-	s.failures, err = l.jobs.FailureHistory(ctx, p.JobID, p.ID, time.Now().Add(-r.window()))
+	now := time.Now()
+	s.failures, err = l.jobs.FailureHistory(ctx, p.JobID, p.ID, now.Add(-r.window()))
 	if err != nil || s.failures.Failures == 0 || p.Permanent {
 		return err
 	}
-	past, err := l.jobs.PastFailures(ctx, p.JobID, p.ID, time.Now().Add(-r.window()))
+	past, err := l.jobs.PastFailures(ctx, p.JobID, p.ID, now.Add(-max(r.window(), 2*fullServerWithin)))
 	if err != nil {
 		return err
 	}
-	s.failedOn = countByNode(past)
+	s.weighFailures(past, now, r, p.ID)
 	s.outlasts, err = l.outlasts(ctx, p.JobID)
-	if s.outlasts && s.failures.Last == state.ReasonFailure {
+	if (s.outlasts || s.fullWaits > 0) && s.failures.Last == state.ReasonFailure {
 		s.outage = retryingAfter(p.Error)
 	}
 	return err
 }
 
-func countByNode(past []state.PastFailure) map[string]int {
-	counts := map[string]int{}
+// weighFailures counts the failures of each node, and takes those of a full server out of s.failures. past has the newest first.
+func (s *observedStatus) weighFailures(past []state.PastFailure, now time.Time, r restartPolicy, pipeline int64) {
+	s.failedOn = map[string]int{}
+	var full int64
+	// A user who allows no retry may fear repeated rows, which only the save modes cannot have.
+	mayWait := r.times > 0 || pipeline == saveModePipeline
 	for _, f := range past {
-		counts[f.Node]++
+		age := now.Sub(f.At)
+		if f.Full && age > fullServerWithin {
+			mayWait = false
+		}
+		if age > r.window() {
+			continue
+		}
+		s.failedOn[f.Node]++
+		if f.Full {
+			full++
+		}
 	}
-	return counts
+	if !mayWait || full == 0 {
+		return
+	}
+	s.failures.Failures -= full
+	if past[0].Full {
+		s.fullWaits = full
+	}
+}
+
+// fullServerPause is the delay before the next attempt of a pipeline that has found its server full. It differs between jobs, because
+// those that start together may each get a part of the connections that they need, and fail together again.
+func fullServerPause(j JobSnapshot, attempt PipelineSnapshot) time.Duration {
+	r := j.Summary.retry()
+	r.wait = max(r.wait, time.Second)
+	pause := r.pause(attempt.FullWaits)
+	luck := crc32.ChecksumIEEE(fmt.Append(nil, j.Job.ID, attempt.Row.Attempt))
+	return pause/2 + pause/1000*time.Duration(luck%1000)
 }
 
 // planRetry is the backoff of planning, before the job's own interval is known.
 var planRetry = restartPolicy{wait: 3 * time.Second}
 
 // shouldRetry reports whether a job whose planning has failed is planned again, and records the failure if so.
-func (p *planner) shouldRetry(ctx context.Context, jobID string, cause error) bool {
+func (p *planner) shouldRetry(ctx context.Context, jobID string, work *planning, cause error) bool {
 	if cause == nil || retry.IsPermanent(cause) {
 		return false
 	}
@@ -75,7 +111,8 @@ func (p *planner) shouldRetry(ctx context.Context, jobID string, cause error) bo
 		return false
 	}
 	outlasts, err := p.outlasts(ctx, jobID)
-	if err == nil && !outlasts {
+	awaitsConnection := details.Full && p.now()-work.requested < fullServerWithin
+	if err == nil && !outlasts && !awaitsConnection {
 		return false
 	}
 	if err == nil {

@@ -99,6 +99,9 @@ func (d *decider) observe(j JobSnapshot, p PipelineSummary, attempt PipelineSnap
 // running.
 func (d *decider) restart(j JobSnapshot, p PipelineSummary, attempt PipelineSnapshot, tasks []string) {
 	wait, giveUp := retryOf(j, attempt).after(attempt.Failures)
+	if attempt.FullWaits > 0 && attempt.Failures.Last == state.ReasonFailure {
+		wait = fullServerPause(j, attempt)
+	}
 	if attempt.Row.Permanent || giveUp {
 		where := ""
 		if j.Summary.Binding != nil {

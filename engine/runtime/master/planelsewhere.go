@@ -25,7 +25,7 @@ func (p *planner) planAnywhere(ctx context.Context, job state.Job) Planned {
 		standIns = standIns[1:]
 	}
 	own := p.cluster.PlanJob(ctx, p.jobs, job)
-	if own.Failure == nil || own.Failure.Permanent || own.Failure.Stack != "" {
+	if f := own.Failure; f == nil || f.Permanent || f.Full || f.Stack != "" {
 		return own
 	}
 	for _, addr := range standIns {

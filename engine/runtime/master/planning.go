@@ -10,12 +10,13 @@ import (
 
 // planning is a plan that was requested. Its time limit starts when the work does.
 type planning struct {
-	begun   bool // it has got one of the planner's slots
-	done    bool // summary or err is set
-	summary *PlanSummary
-	err     error
-	outage  Wait               // why the job waits, while planning is repeated
-	cancel  context.CancelFunc // ends the statements of a plan that is no longer wanted
+	requested time.Duration
+	begun     bool // it has got one of the planner's slots
+	done      bool // summary or err is set
+	summary   *PlanSummary
+	err       error
+	outage    Wait               // why the job waits, while planning is repeated
+	cancel    context.CancelFunc // ends the statements of a plan that is no longer wanted
 }
 
 // plansAtOnce limits how many plans are made at the same time. Each may connect to the job's systems, and a
@@ -38,7 +39,7 @@ func newPlanner(t *term, w *workers, reach *prober) *planner {
 // start plans a job beside the control loop.
 func (p *planner) start(ctx context.Context, id string) {
 	ctx, cancel := context.WithCancel(ctx)
-	work := &planning{cancel: cancel}
+	work := &planning{requested: p.now(), cancel: cancel}
 	p.mu.Lock()
 	p.plans[id] = work
 	p.mu.Unlock()
@@ -92,8 +93,9 @@ func (p *planner) planOnce(ctx context.Context, id string, work *planning) (agai
 		p.cluster.Log.Warn("cannot choose the node of a job with local files; retrying", "job", id, "error", err)
 		wait = Wait{Detail: "choosing the node for the job's files: " + secret.Conceal(err.Error())}
 	}
-	if err = planned.err(); wait.IsZero() && p.shouldRetry(ctx, id, err) {
+	if err = planned.err(); wait.IsZero() && p.shouldRetry(ctx, id, work, err) {
 		wait = retryingAfter(err.Error())
+		wait.Full = planned.Failure.Full
 	}
 	again = !wait.IsZero()
 	if ctx.Err() != nil { // the job has ended, or leadership, which is not the job's fault either

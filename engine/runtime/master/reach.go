@@ -87,7 +87,7 @@ func (m routeMemory) suspectFailures(s Snapshot, actions []Action) (found bool) 
 
 func mayBlameRoute(end Save) bool {
 	f := end.Pipeline.Failure
-	if end.Pipeline.Status != state.PipelineFailed || f == nil || f.Node == "" {
+	if end.Pipeline.Status != state.PipelineFailed || f == nil || f.Node == "" || f.Full {
 		return false
 	}
 	return end.Failure == state.ReasonFailure || f.Rebalanced

@@ -102,12 +102,12 @@ func TestAttemptIsNotConfirmedWhileItsLossIsInDoubt(t *testing.T) {
 	m.clock.counted += 2 * m.cluster.Lease
 	interrupted, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := m.act(interrupted, m.decide(nil)); err == nil {
+	if _, err := m.act(interrupted, m.decide(nil, nil)); err == nil {
 		t.Fatal("the write has succeeded")
 	}
 	m.leases.renew(m.session.instance, m.now())
 	m.report()
-	m.decide(nil)
+	m.decide(nil, nil)
 	if got := m.answer().Tasks; len(got) != 2 || !got[0].Lost || !got[1].Lost {
 		t.Errorf("the returned node is to run %v", m.assigned)
 	}

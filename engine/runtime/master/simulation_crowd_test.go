@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"seikan/appliance/testbed/seeds"
+	"seikan/db/state"
 	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/rpc"
 )
@@ -19,6 +20,10 @@ type simCrowd struct {
 	cutOff         string
 	unprobed       bool
 	cutOffFailures int
+	// connections is how many subtasks the database admits, 0 for any number.
+	connections int
+	// runLimits belong to the connections x and y. A job uses one of them, or both.
+	runLimits map[string]int
 }
 
 func newCrowdedWorld(seed uint64, m mutant, jobs int, crowd *simCrowd) *world {
@@ -38,7 +43,10 @@ func newCrowdedWorld(seed uint64, m mutant, jobs int, crowd *simCrowd) *world {
 	return w
 }
 
-func (c *simCrowd) shape(spec *jobSpec, _ int) {
+func (c *simCrowd) shape(spec *jobSpec, job int) {
+	if c.runLimits != nil {
+		spec.shape.Connections = [][]string{{"x"}, {"x", "y"}, {"y"}}[job%3]
+	}
 	spec.shape.RetryTimes = 1
 	spec.shape.Pipelines = []PipelineSummary{{ID: 1, Parallelism: 1}}
 	spec.shape.Servers = []string{databaseAddr}
@@ -62,18 +70,70 @@ func (r *simLeadership) addCrowd(f *Snapshot) {
 	}
 	for _, j := range f.Jobs {
 		for id, attempt := range j.Pipelines {
-			if past := w.store.jobs[j.Job.ID].pipes[id].past; endedEarly(attempt.Row.Status) && w.mutant != mutantFailuresForgotten {
-				attempt.FailedOn = countByNode(past)
+			if endedEarly(attempt.Row.Status) {
+				j.Pipelines[id] = w.withPastFailures(j, attempt)
 			}
-			j.Pipelines[id] = attempt
 		}
 	}
+	f.RunLimits = w.crowd.runLimits
+	if w.mutant == mutantNoRunLimit {
+		f.RunLimits = map[string]int{}
+	}
+}
+
+// withPastFailures does what leadership.observeFailure does.
+func (w *world) withPastFailures(j JobSnapshot, attempt PipelineSnapshot) PipelineSnapshot {
+	s := observedStatus{failures: attempt.Failures}
+	s.weighFailures(w.store.jobs[j.Job.ID].pipes[int(attempt.Row.ID)].past, w.date(), j.Summary.retry(), attempt.Row.ID)
+	if w.mutant != mutantFailuresForgotten {
+		attempt.FailedOn = s.failedOn
+	}
+	if w.mutant != mutantFullCounts {
+		attempt.Failures = s.failures
+		attempt.FullWaits = s.fullWaits
+	}
+	return attempt
+}
+
+func (w *world) date() time.Time { return simMidnight.Add(w.now) }
+
+// checkRunLimits follows the start of a job.
+func (w *world) checkRunLimits() {
+	runs := map[string]int{}
+	for _, j := range w.store.list {
+		if j.row.Status == state.Running {
+			for _, name := range j.spec.shape.Connections {
+				runs[name]++
+			}
+		}
+	}
+	for name, limit := range w.crowd.runLimits {
+		if runs[name] > limit {
+			w.fail("%d runs use connection %s, which allows %d", runs[name], name, limit)
+		}
+	}
+}
+
+func (w *world) connectedSubtasks() (count int) {
+	for _, tasks := range w.live.running {
+		for _, t := range tasks {
+			if t.chain != nil && t.state == rpc.Running {
+				count++
+			}
+		}
+	}
+	return count
 }
 
 // connect reports whether a subtask gets a connection to the database. Otherwise the subtask has failed.
 func (t *simTask) connect() bool {
 	w := t.w.n.w
 	c := w.crowd
+	if c != nil && c.connections > 0 && w.connectedSubtasks() >= c.connections {
+		t.failure = &state.Failure{Full: true}
+		t.fail("too many connections")
+		return false
+	}
 	if c == nil || t.w.n.addr != c.cutOff {
 		return true
 	}
@@ -113,11 +173,21 @@ func newCutOffWorld(seed uint64, m mutant) *world {
 	return newCrowdedWorld(seed, m, 45, &simCrowd{cutOff: "a", unprobed: seed%2 == 1})
 }
 
+func newFullServerWorld(seed uint64, m mutant) *world {
+	return newCrowdedWorld(seed, m, 20, &simCrowd{connections: 3})
+}
+
+func newLimitedWorld(seed uint64, m mutant) *world {
+	return newCrowdedWorld(seed, m, 12, &simCrowd{runLimits: map[string]int{"x": 2, "y": 1}})
+}
+
 func TestJobsFinishInACrowd(t *testing.T) {
 	t.Parallel()
 	for name, newWorld := range map[string]func(uint64, mutant) *world{
 		"starved nodes": newBurstWorld,
 		"a node that is cut off from the database": newCutOffWorld,
+		"a full server":           newFullServerWorld,
+		"connections with limits": newLimitedWorld,
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, seed := range seeds.List(t, 4, 1000) {
@@ -141,4 +211,6 @@ func TestSimulationFindsEachMutantOfACrowd(t *testing.T) {
 		{mutantFailuresForgotten, "a retry goes to the node on which it has failed", 1},
 		{mutantRoutesForgotten, "a node that misses a server keeps getting its jobs", 0},
 	})
+	findMutants(t, newFullServerWorld, []knownMutant{{mutantFullCounts, "a full server uses up the retries", 0}})
+	findMutants(t, newLimitedWorld, []knownMutant{{mutantNoRunLimit, "runs ignore the limit of their connection", 0}})
 }

@@ -2,6 +2,7 @@ package master
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"seikan/db/state"
@@ -264,6 +265,9 @@ func (w *world) move(id string, m state.Move) error {
 	}
 	w.note("%s: %s -> %v%s %s", id, j.row.Status, m.Via, m.To, m.Error)
 	j.row.Status, j.row.Allowed = m.To, m.Allowed
+	if w.crowd != nil {
+		w.checkRunLimits()
+	}
 	if j.row.Error == "" {
 		j.row.Error = m.Error
 	}
@@ -356,7 +360,7 @@ func (w *world) savePipeline(s state.Pipeline, fall state.FailureReason) error {
 	switch fall {
 	case state.ReasonFailure:
 		p.falls.Failures++
-		p.past = append(p.past, state.PastFailure{Node: s.Failure.Node})
+		p.past = slices.Insert(p.past, 0, state.PastFailure{At: w.date(), Node: s.Failure.Node, Full: s.Failure.Full})
 	case state.ReasonOffline:
 		p.falls.Offline++
 	case state.ReasonMoved:

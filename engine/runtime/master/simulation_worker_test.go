@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"seikan/db/state"
 	"seikan/engine/record"
 	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/rpc"
@@ -108,7 +109,7 @@ func (sw *simWorker) report() {
 		Seq: s.seq, Epoch: sw.rules.Epoch(), ObservedGeneration: sw.rules.ObservedGeneration(), Volumes: maps.Clone(sw.volumes.names)}
 	r.Node.Busy = sw.isStarved()
 	for _, t := range sw.tasks {
-		r.Tasks = append(r.Tasks, rpc.TaskReport{TaskKey: t.spec.TaskKey, Slots: t.spec.Slots, State: t.state, Error: t.err, Link: t.link, Kind: t.kind,
+		r.Tasks = append(r.Tasks, rpc.TaskReport{TaskKey: t.spec.TaskKey, Slots: t.spec.Slots, State: t.state, Error: t.err, Failure: t.failure, Link: t.link, Kind: t.kind,
 			Movable: t.head != nil && t.state == rpc.Running, Rebalance: t.rebalance, Abandoned: t.abandoned})
 	}
 	at := max(s.toMaster, w.now+w.delay()) + time.Duration(len(r.Tasks))*simTaskCost
@@ -229,17 +230,18 @@ func (sw *simWorker) stopAll(reason string) {
 
 // simTask is a task on a worker.
 type simTask struct {
-	w      *simWorker
-	spec   rpc.TaskSpec
-	state  rpc.TaskState
-	told   bool
-	toldAt time.Duration
-	err    string
-	link   bool // err is a broken link to the coordinator
-	hangs  bool // it never starts to run
-	kind   record.BarrierKind
-	head   *simCoordinator
-	chain  *simSubtask
+	w       *simWorker
+	spec    rpc.TaskSpec
+	state   rpc.TaskState
+	told    bool
+	toldAt  time.Duration
+	err     string
+	failure *state.Failure
+	link    bool // err is a broken link to the coordinator
+	hangs   bool // it never starts to run
+	kind    record.BarrierKind
+	head    *simCoordinator
+	chain   *simSubtask
 
 	paused bool
 	held   []func() // what it does when it is resumed

@@ -27,6 +27,8 @@ type Snapshot struct {
 	Renewed map[NodeInstance]time.Duration
 	// Balance is what the master remembers of rebalancing. It is nil while no pipeline may be moved.
 	Balance *Balance
+	// RunLimits has how many batch runs may use each named connection that has a limit. It is nil if they were not read.
+	RunLimits map[string]int
 
 	resting map[string]usage // what the jobs that are not in Jobs take, by node ID; see agenda
 }
@@ -80,9 +82,11 @@ type PipelineSnapshot struct {
 	SinceGeneration uint64
 	// FailedOn counts the recent failures of the pipeline by the address of their node, for an attempt that has ended early.
 	FailedOn map[string]int
+	// FullWaits is how often the pipeline has recently found a server full, if it waits for a connection now. Failures leaves these out.
+	FullWaits int64
 	// Outlasts is Cluster.Outlasts, for an attempt that has ended early.
 	Outlasts bool
-	// Outage is why the pipeline waits, from a failure until it runs again, if its job outlasts outages.
+	// Outage is why the pipeline waits, from a failure until it runs again, if its job outlasts outages or its server is full.
 	Outage Wait
 	// Loss is how this master has ended the attempt because of a lost node. The verdict stands even if its write is in doubt and the
 	// node returns, so the attempt is never confirmed again. (Invariant 7)
@@ -153,6 +157,8 @@ type PlanSummary struct {
 	Flows               []plan.Flow       `json:"flows,omitempty"`  // as of the start of the run
 	// Servers are the hosts and ports in Flows, sorted. Releases before 0.5.0 leave it empty.
 	Servers []string `json:"servers,omitempty"`
+	// Connections are the named connections of a batch job, sorted. Releases before 0.5.0 leave it empty.
+	Connections []string `json:"connections,omitempty"`
 	// Delivery is the weakest guarantee of all sinks, for display: exactly-once, at-least-once or best-effort.
 	Delivery string `json:"delivery,omitempty"`
 	// DeliveryReason says, for display, why a sink does not get its rows exactly once.

@@ -40,6 +40,7 @@ type observedStatus struct {
 	generation uint64
 	failures   state.FailureHistory
 	failedOn   map[string]int
+	fullWaits  int64
 	outlasts   bool
 	outage     Wait
 }
@@ -236,6 +237,7 @@ func (l *leadership) decode(ctx context.Context, k *knownJob, row *state.LiveJob
 			SinceGeneration: seen.generation,
 			Failures:        seen.failures,
 			FailedOn:        seen.failedOn,
+			FullWaits:       seen.fullWaits,
 			Outlasts:        seen.outlasts,
 			Outage:          seen.outage,
 		}

@@ -33,6 +33,9 @@ func Summarize(p *plan.Plan) *PlanSummary {
 		Ledgers:             pluginsOf(p, func(s *plan.SinkNode) bool { return s.Guarantee == plugin.Ledger }),
 	}
 	s.Servers = serversOf(s.Flows)
+	if !p.Env.Streaming {
+		s.Connections = p.Connections
+	}
 	for _, pl := range p.Pipelines {
 		bound := pl.NodeBound()
 		rerun, direct := rerunOf(pl)

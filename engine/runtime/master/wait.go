@@ -11,18 +11,22 @@ type WaitKind string
 
 // The kinds of waits. A Wait without a kind has only its Detail.
 const (
-	ForNode     WaitKind = "node"     // such as the one that has the job's files
-	ForCapacity WaitKind = "capacity" // of any worker
-	ForTurn     WaitKind = "turn"     // in the start queue
-	Retrying    WaitKind = "retrying" // after an error; see Cluster.Outlasts
+	ForNode       WaitKind = "node"       // such as the one that has the job's files
+	ForCapacity   WaitKind = "capacity"   // of any worker
+	ForTurn       WaitKind = "turn"       // in the start queue
+	ForConnection WaitKind = "connection" // that has as many batch runs as it allows
+	Retrying      WaitKind = "retrying"   // after an error; see Cluster.Outlasts
 )
 
 // Wait is why a job waits. The zero Wait means that the job does not.
 type Wait struct {
-	Kind   WaitKind `json:"kind,omitempty"`
-	Node   string   `json:"node,omitempty"` // the address, for ForNode
-	Detail string   `json:"detail,omitempty"`
-	Suffix string   `json:"suffix,omitempty"` // follows Detail, with its own punctuation
+	Kind       WaitKind `json:"kind,omitempty"`
+	Node       string   `json:"node,omitempty"`       // the address, for ForNode
+	Connection string   `json:"connection,omitempty"` // the name, for ForConnection
+	Detail     string   `json:"detail,omitempty"`
+	Suffix     string   `json:"suffix,omitempty"` // follows Detail, with its own punctuation
+	// Full indicates that a job is Retrying its plan because a server has no connection free.
+	Full bool `json:"full,omitempty"`
 	// NodeBound is PipelineSummary.NodeBound of the pipeline that finds no node.
 	NodeBound string `json:"node_bound,omitempty"`
 }
@@ -52,6 +56,8 @@ func (w Wait) messageWith(parts advice.Packed) *advice.Message {
 		return advice.New("waiting for node %s: %s", advice.Plain(w.Node), detail)
 	case ForCapacity:
 		return advice.New("no worker has enough capacity: %s", detail)
+	case ForConnection:
+		return advice.New("waiting for other runs that use connection %s (%s)", advice.Plain(w.Connection), advice.Plain(w.Detail))
 	case Retrying:
 		return advice.New("retrying until this error is resolved: %s", detail)
 	}

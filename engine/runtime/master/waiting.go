@@ -32,7 +32,7 @@ func (w waitingLog) due(reasons map[string]Wait, now time.Duration) (out []strin
 		if !known {
 			j.since = now
 		}
-		isUsual := reason == behindAnother || reason.Kind == ForTurn
+		isUsual := reason == behindAnother || reason.Kind == ForTurn || reason.Kind == ForConnection
 		if !j.logged && !isUsual && now-j.since >= logWaitAfter {
 			j.logged = true
 			out = append(out, id)
@@ -44,12 +44,13 @@ func (w waitingLog) due(reasons map[string]Wait, now time.Duration) (out []strin
 
 // stalled returns the waiting jobs that have started, and of which nothing runs any more: there are no slots for them, or
 // their node is offline. Their rows say RUNNING, but people see them as PENDING. The same goes for a job that waits to be
-// planned on its node.
+// planned on its node, or for a free connection.
 func stalled(s Snapshot, reasons map[string]Wait) map[string]string {
 	out := map[string]string{}
 	for _, j := range s.Jobs {
-		awaitsNode := j.Job.Status == state.Initializing && reasons[j.Job.ID].Kind == ForNode
-		if !awaitsNode && (reasons[j.Job.ID].IsZero() || j.Job.Status != state.Running) {
+		reason := reasons[j.Job.ID]
+		awaitsPlan := j.Job.Status == state.Initializing && (reason.Kind == ForNode || reason.Full)
+		if !awaitsPlan && (reason.IsZero() || j.Job.Status != state.Running) {
 			continue
 		}
 		runs := false
@@ -57,7 +58,7 @@ func stalled(s Snapshot, reasons map[string]Wait) map[string]string {
 			runs = runs || !p.Row.Status.Ended()
 		}
 		if !runs {
-			out[j.Job.ID] = reasons[j.Job.ID].String()
+			out[j.Job.ID] = reason.String()
 		}
 	}
 	return out

@@ -85,6 +85,7 @@ const (
 // Describe returns the details of an error that ended a task or the planning of a job.
 func Describe(err error) *state.Failure {
 	out := &state.Failure{RootCause: fault.Truncate(secret.Conceal(rootCause(err)), longestCause), Permanent: retry.IsPermanent(err)}
+	out.Full = retry.IsFull(err)
 	var vertex *vertexError
 	if errors.As(err, &vertex) {
 		out.Vertex = vertex.vertex

@@ -69,7 +69,7 @@ func (p *sharedPlan) outdated(t rpc.TaskKey) bool {
 	if p.isFor(t) {
 		return false
 	}
-	return p.superseded || p.plan.UsesConnections || p.plan.Pipelines[t.Pipeline-1].Source.Source.Traits().FindsTables
+	return p.superseded || len(p.plan.Connections) > 0 || p.plan.Pipelines[t.Pipeline-1].Source.Source.Traits().FindsTables
 }
 
 // acquirePlan returns what the tasks of a job's run share on this node, and starts to plan the job if necessary; w.mu is

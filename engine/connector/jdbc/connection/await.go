@@ -11,6 +11,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin/connpool"
 )
 
 // Await is Open for a running job: within the same timeout, it waits for a server that is being restarted or has no free
@@ -39,6 +40,9 @@ func (b *database) Session(ctx context.Context, patient bool) (conn *sql.Conn, f
 	}}
 	err := policy.Do(ctx, func() (err error) {
 		conn, err = b.Conn(ctx)
+		if b.d.Full(err) && b.closeIdleSessions() {
+			conn, err = b.Conn(ctx)
+		}
 		if failed == nil || ctx.Err() == nil { // at the timeout, the previous error says more
 			failed = err
 		}
@@ -49,4 +53,18 @@ func (b *database) Session(ctx context.Context, patient bool) (conn *sql.Conn, f
 	}
 	answered.Store(b.c.Shown(), true)
 	return conn, nil
+}
+
+// closeIdleSessions closes the connections that this node keeps to the server for later jobs, and reports whether there were any.
+// They could otherwise be all that the server allows.
+func (b *database) closeIdleSessions() (closed bool) {
+	for _, other := range connpool.Kept[*database](b.c.Pool) {
+		sameServer := other.c.Target != nil && b.c.Target != nil && other.c.Server() == b.c.Server()
+		if sameServer && other.Stats().Idle > 0 {
+			other.SetMaxIdleConns(0)
+			other.SetMaxIdleConns(idleSessions)
+			closed = true
+		}
+	}
+	return closed
 }

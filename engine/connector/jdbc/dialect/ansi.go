@@ -175,3 +175,6 @@ func (ANSI) Topic(error) Topic { return AnyTopic }
 
 // OutOfRange recognizes no such error.
 func (ANSI) OutOfRange(error) bool { return false }
+
+// Full implements Errors.
+func (ANSI) Full(error) bool { return false }

@@ -175,6 +175,8 @@ type Errors interface {
 	Classify(err error) Failure
 	// Duplicate reports whether a row was refused because another one has the same value in a unique column.
 	Duplicate(err error) bool
+	// Full reports whether a connection was refused because the server, the database or the user has too many.
+	Full(err error) bool
 	// Hint returns what to do about an error, or nil. statement is the one that failed, if any.
 	Hint(err error, statement string) *advice.Message
 	// Topic returns the topic of a driver's error.

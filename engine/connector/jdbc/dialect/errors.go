@@ -125,6 +125,9 @@ func Annotate(d Dialect, err error, statement, format string, args ...any) error
 	if hint := d.Hint(err, statement); hint != nil {
 		wrapped = advice.Errorf("%w; %s", wrapped, hint)
 	}
+	if d.Full(err) {
+		return retry.Full(wrapped)
+	}
 	if kind := d.Classify(err); kind == Permanent || kind == RejectedRow {
 		return retry.Permanent(wrapped)
 	}

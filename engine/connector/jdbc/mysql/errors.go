@@ -48,7 +48,7 @@ func (d family) Classify(err error) dialect.Failure {
 		return dialect.Raced
 	case slices.Contains(mysqlLocked, e.Number):
 		return dialect.Locked
-	case slices.Contains(mysqlTransient, e.Number):
+	case slices.Contains(mysqlTransient, e.Number), d.Full(err):
 		return dialect.Transient
 	case slices.Contains(mysqlRejected, e.Number), parameterTooLarge(err):
 		return dialect.RejectedRow
@@ -59,6 +59,15 @@ func (d family) Classify(err error) dialect.Failure {
 func (family) Duplicate(err error) bool {
 	var e *mysql.MySQLError
 	return errors.As(err, &e) && (e.Number == 1062 || strings.Contains(e.Message, otherKey))
+}
+
+// Full implements dialect.Errors. 1226 also stands for the user's limits for an hour.
+func (family) Full(err error) bool {
+	e, fromServer := errors.AsType[*mysql.MySQLError](err)
+	if !fromServer {
+		return false
+	}
+	return e.Number == 1040 || e.Number == 1203 || (e.Number == 1226 && strings.Contains(e.Message, "max_user_connections"))
 }
 
 // Topic implements dialect.Errors.

@@ -59,6 +59,15 @@ func isInvalidValue(e *pgconn.PgError) bool {
 
 func (family) Duplicate(err error) bool { return pgCode(err) == "23505" }
 
+// Full implements dialect.Errors. PgBouncer has one code for all its errors.
+func (family) Full(err error) bool {
+	e, fromServer := errors.AsType[*pgconn.PgError](err)
+	if !fromServer {
+		return false
+	}
+	return e.Code == "53300" || (e.Code == "08P01" && strings.HasPrefix(e.Message, "no more connections allowed"))
+}
+
 // Topic implements dialect.Errors.
 func (family) Topic(err error) dialect.Topic {
 	e, fromServer := errors.AsType[*pgconn.PgError](err)
