@@ -16,7 +16,7 @@ type agenda struct {
 	total   map[NodeInstance]usage            // the sums of onNode
 	leftOn  map[string]map[string]bool        // the jobs that had tasks on each lost node, which matter again if it returns
 
-	overfull   []NodeInstance // at the last decision
+	unbalanced []NodeInstance // at the last decision
 	nextReview time.Duration  // of their jobs, for rebalancing
 }
 
@@ -87,10 +87,10 @@ func (a *agenda) reviewBalance(b *Balance, now time.Duration) {
 	if _, moved := b.moves[b.latest]; moved {
 		a.touch(b.latest.job)
 	}
-	if len(a.overfull) == 0 || now < max(b.notBefore, a.nextReview) {
+	if len(a.unbalanced) == 0 || now < max(b.notBefore, a.nextReview) {
 		return
 	}
-	for _, node := range a.overfull {
+	for _, node := range a.unbalanced {
 		a.touchJobsOf(node)
 	}
 	// Tags can keep a cluster uneven for ever, so reviews get a constant share of the time.
@@ -112,9 +112,9 @@ func (a *agenda) close(s Snapshot, actions []Action) {
 		}
 		a.rest(j)
 	}
-	a.overfull = nil
-	for _, c := range d.overfull() {
-		a.overfull = append(a.overfull, NodeInstance{c.id, c.node.Info.Incarnation})
+	a.unbalanced = nil
+	for _, c := range d.unbalanced() {
+		a.unbalanced = append(a.unbalanced, NodeInstance{c.id, c.node.Info.Incarnation})
 	}
 }
 

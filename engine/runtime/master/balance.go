@@ -18,9 +18,18 @@ type balanceTimes struct {
 	cooldown time.Duration // between two moves of one pipeline
 	settle   time.Duration // how long a moved pipeline runs before the next move
 	limit    time.Duration // how long a move may take
+	overload time.Duration // how long a node must be overloaded before it is relieved
+	measure  time.Duration // how long the nodes take to report the effect of a move
 }
 
-var usualBalanceTimes = balanceTimes{stable: 30 * time.Second, cooldown: 10 * time.Minute, settle: 2 * time.Second, limit: 2 * time.Minute}
+var usualBalanceTimes = balanceTimes{
+	stable:   30 * time.Second,
+	cooldown: 10 * time.Minute,
+	settle:   2 * time.Second,
+	limit:    2 * time.Minute,
+	overload: 2 * time.Minute,
+	measure:  time.Minute,
+}
 
 // maxBalanceDoublings limits the pause after abandoned moves to about an hour.
 const maxBalanceDoublings = 7
@@ -28,12 +37,13 @@ const maxBalanceDoublings = 7
 // Balance is what one master remembers of rebalancing. The next master needs none of it: a coordinator ends or abandons its move
 // by itself, and the events tell which pipelines were moved recently. Only the control loop may use it.
 type Balance struct {
-	times     balanceTimes
-	workers   []weightedWorker
-	notBefore time.Duration // no move starts before this time
-	abandoned int           // moves since the workers last changed
-	moves     map[pipelineKey]move
-	latest    pipelineKey // of the newest move
+	times      balanceTimes
+	workers    []weightedWorker
+	notBefore  time.Duration // no move starts before this time
+	nextRelief time.Duration // no move by load starts before this time
+	abandoned  int           // moves since the workers last changed
+	moves      map[pipelineKey]move
+	latest     pipelineKey // of the newest move
 }
 
 // weightedWorker is a worker that accepts tasks.
@@ -47,6 +57,7 @@ type move struct {
 	at        time.Duration // also the number of the request
 	attempt   int64         // that was asked to end
 	to        Placement
+	work      map[string]int // see Rebalance
 	abandoned bool
 }
 
@@ -79,7 +90,10 @@ func (b *Balance) note(actions []Action, now time.Duration) {
 		switch a := a.(type) {
 		case Rebalance:
 			b.latest = keyOf(a.Pipeline)
-			b.moves[b.latest] = move{at: now, attempt: a.Pipeline.Attempt, to: a.To}
+			b.moves[b.latest] = move{at: now, attempt: a.Pipeline.Attempt, to: a.To, work: a.Work}
+			if a.ByLoad {
+				b.nextRelief = now + b.times.measure
+			}
 		case AbandonMove:
 			m := b.moves[keyOf(a.Pipeline)]
 			m.abandoned = true
@@ -134,6 +148,7 @@ func newBalancer(t *term) *balancer {
 	if _, hurried := failpoint.Gate(hurryGate); hurried {
 		times.stable = 2 * time.Second
 		times.settle = 0
+		times.overload = 2 * time.Second
 	}
 	return &balancer{term: t, balance: newBalance(times)}
 }

@@ -13,13 +13,14 @@ import (
 
 // nodeCapacity is what a node offers and how much of it is taken.
 type nodeCapacity struct {
-	id     string
-	node   *NodeSnapshot
-	lost   bool
-	silent bool             // the node may be lost
-	weight int              // its share of the subtasks, relative to the other nodes
-	jobs   map[string]int64 // bytes of memory reserved, by job
-	starts int              // pipelines that it starts, or that queue for it
+	id         string
+	node       *NodeSnapshot
+	lost       bool
+	silent     bool // the node may be lost
+	overloaded bool
+	weight     int              // its share of the subtasks, relative to the other nodes
+	jobs       map[string]int64 // bytes of memory reserved, by job
+	starts     int              // pipelines that it starts, or that queue for it
 	usage
 }
 
@@ -192,11 +193,12 @@ func (d *decider) listCapacities() {
 		n := d.Nodes[id]
 		d.nodeIndex[id] = len(d.capacities)
 		d.capacities = append(d.capacities, nodeCapacity{
-			id:     id,
-			node:   &n,
-			lost:   d.isLost(id, n.Info.Incarnation),
-			silent: n.Disconnected || d.isSilent(n),
-			usage:  d.resting[id],
+			id:         id,
+			node:       &n,
+			lost:       d.isLost(id, n.Info.Incarnation),
+			silent:     n.Disconnected || d.isSilent(n),
+			overloaded: d.isOverloaded(&n),
+			usage:      d.resting[id],
 		})
 	}
 	d.weighNodes()

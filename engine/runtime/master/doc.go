@@ -33,8 +33,8 @@
 // # Balance
 //
 // share.go defines each node's share of the subtasks, and ranks the nodes for placement. rebalance.go moves running
-// pipelines toward the shares, with the memory of balance.go. restarting.go keeps pipelines for a node that returns.
-// reach.go and probe.go find the nodes that cannot reach a server.
+// pipelines toward the shares, with the memory of balance.go, and overload.go relieves overloaded nodes.
+// restarting.go keeps pipelines for a node that returns. reach.go and probe.go find the nodes that cannot reach a server.
 //
 // # What stops two masters from starting one job
 //

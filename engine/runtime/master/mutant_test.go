@@ -66,6 +66,8 @@ const (
 	mutantRoutesForgotten
 	mutantFullCounts
 	mutantNoRunLimit
+	mutantWorkIgnored
+	mutantLoadUndone
 )
 
 type knownMutant struct {

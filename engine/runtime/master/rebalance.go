@@ -11,23 +11,33 @@ import (
 	"seikan/engine/runtime/rpc"
 )
 
-// rebalance moves one streaming pipeline, if that brings the nodes closer to their shares of the streaming subtasks. Batch jobs
-// come and go, so they cause no move. Invariant 13: each move lowers the imbalance, so rebalancing ends.
+// rebalance moves one streaming pipeline, if that relieves an overloaded node, or brings the nodes closer to their shares of the
+// streaming subtasks. Batch jobs come and go, so they cause no move by count. Invariant 13: each such move lowers the imbalance, so
+// rebalancing ends.
 func (d *decider) rebalance() {
 	if d.Balance == nil || d.followMove() || d.Now < d.Balance.notBefore {
 		return
 	}
-	if slices.ContainsFunc(d.overfull(), func(c *nodeCapacity) bool { return d.resting[c.id].streaming > 0 }) {
+	if slices.ContainsFunc(d.unbalanced(), func(c *nodeCapacity) bool { return d.resting[c.id].streaming > 0 }) {
 		return // the best candidate may be resting; see agenda.reviewBalance
 	}
+	if d.relieve() {
+		return
+	}
 	for _, c := range d.moveCandidates() {
-		if to := d.betterPlacement(*c.job, c.pipeline); to != nil {
-			attempt := c.job.Pipelines[c.pipeline.ID]
-			d.emit(Rebalance{Pipeline: attempt.Row, From: attempt.Placement, To: to})
+		to := d.betterPlacement(*c.job, c.pipeline)
+		if to == nil {
+			continue
+		}
+		if m, hasRoom := d.moveWithRoom(*c.job, c.job.Pipelines[c.pipeline.ID], to); hasRoom {
+			d.emit(m)
 			return
 		}
 	}
 }
+
+// unbalanced returns the nodes that may have to give up a subtask.
+func (d *decider) unbalanced() []*nodeCapacity { return append(d.overfull(), d.overloaded()...) }
 
 // followMove reports whether the newest move is still in progress, and abandons it if its checkpoint has failed.
 func (d *decider) followMove() (inProgress bool) {
@@ -64,6 +74,7 @@ type moveCandidate struct {
 	job      *JobSnapshot
 	pipeline PipelineSummary
 	relief   float64       // how much the imbalance falls if its fullest node loses a subtask
+	work     int           // in millicores
 	lastMove time.Duration // 0: never
 }
 
@@ -89,7 +100,8 @@ func (d *decider) overfull() (nodes []*nodeCapacity) {
 	return nodes
 }
 
-// moveCandidates returns the movable pipelines of the nodes that have more than their share, those of the fullest node first.
+// moveCandidates returns the movable pipelines of the nodes that have more than their share, those of the fullest node first,
+// and among them the lightest.
 func (d *decider) moveCandidates() (all []moveCandidate) {
 	cheapest := d.cheapestSubtask()
 	for i := range d.Jobs {
@@ -101,13 +113,14 @@ func (d *decider) moveCandidates() (all []moveCandidate) {
 			attempt := j.Pipelines[p.ID]
 			relief := d.relief(attempt.Placement)
 			if relief > cheapest && d.isMovable(*j, p) {
-				all = append(all, moveCandidate{j, p, relief, d.Balance.moveOf(attempt.Row).at})
+				all = append(all, moveCandidate{j, p, relief, d.workOfAll(*j, attempt), d.Balance.moveOf(attempt.Row).at})
 			}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b moveCandidate) int {
 		return cmp.Or(
 			cmp.Compare(b.relief, a.relief),
+			cmp.Compare(a.work, b.work),
 			cmp.Compare(a.lastMove, b.lastMove),
 			cmp.Compare(a.pipeline.Parallelism, b.pipeline.Parallelism),
 		)

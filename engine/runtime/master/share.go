@@ -48,6 +48,7 @@ type rank struct {
 	notPreferred   bool
 	failures       int  // of this pipeline on it
 	crowded        bool // it has its share of this pipeline's subtasks
+	overloaded     bool
 	cost           float64
 	siblings       int // subtasks of the same pipeline
 	needsMemory    bool
@@ -66,6 +67,7 @@ func (d *decider) rankOf(c *nodeCapacity, j JobSnapshot, want demand) rank {
 	r.notPreferred = c.id != want.preferred
 	r.siblings = want.siblings[c.id]
 	r.crowded = r.siblings > 0 && float64(r.siblings) >= d.shareOf(c, want.parallelism)
+	r.overloaded = c.overloaded
 	r.cost = c.costOfNext(c.subtasks)
 	r.needsMemory = !hasMemory
 	r.streamingCost = c.costOfNext(c.streaming)
@@ -86,6 +88,8 @@ func (r rank) betterThan(other rank) bool {
 		return r.failures < other.failures
 	case r.crowded != other.crowded:
 		return other.crowded
+	case r.overloaded != other.overloaded:
+		return other.overloaded
 	case r.cost != other.cost:
 		return r.cost < other.cost
 	case r.siblings != other.siblings:

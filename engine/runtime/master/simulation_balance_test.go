@@ -13,14 +13,16 @@ import (
 // The simulation with streaming jobs: a fourth node joins, nodes announce restarts, and pipelines are rebalanced under all faults.
 // The sources end when rebalancing has, and then the sinks are judged as usual.
 
-var simBalanceTimes = balanceTimes{stable: time.Second, cooldown: 6 * time.Second, settle: 200 * time.Millisecond, limit: 4 * time.Second}
+var simBalanceTimes = balanceTimes{stable: time.Second, cooldown: 6 * time.Second, settle: 200 * time.Millisecond, limit: 4 * time.Second,
+	overload: 3 * time.Second, measure: time.Second}
 
 type simStreams struct {
 	ended            bool
 	movedAt          map[pipelineKey]time.Duration // the events
 	restless         time.Duration                 // when a pipeline last did not simply run
 	moves, abandoned int
-	undisturbed      int // moves since the last fault
+	undisturbed      int            // moves since the last fault
+	demand           map[string]int // see shareProcessor; nil: the nodes measure nothing
 }
 
 func (s *simStreams) endless() bool { return s != nil && !s.ended }
@@ -142,6 +144,10 @@ func (w *world) allStreamsRun() bool {
 
 // judgeBalance checks that equal nodes differ by at most one subtask, if all pipelines can move.
 func (w *world) judgeBalance() {
+	if w.streams.demand != nil {
+		w.judgeLoad()
+		return
+	}
 	if len(w.hung) > 0 || w.nodes[0].slots > 0 || w.seed%5 == 0 {
 		return
 	}

@@ -197,6 +197,10 @@ func (w *world) submit(i int) {
 	if w.crowd != nil {
 		w.crowd.shape(spec, i)
 	}
+	if w.streams != nil && w.streams.demand != nil {
+		spec.shape.Pipelines = []PipelineSummary{{ID: 1, Parallelism: 1}}
+		delete(spec.kinds, 2)
+	}
 	j := &jobRow{row: state.Job{ID: fmt.Sprintf("job%d", i), Status: state.Initializing, Desired: state.WantRun, RunNo: 1, RunID: fmt.Sprintf("run%d", i)}, spec: spec, pipes: map[int]*pipeRow{}, failed: map[int]map[int64]bool{}, settled: map[int]bool{}}
 	if w.streams != nil {
 		j.row.Mode = "STREAMING"

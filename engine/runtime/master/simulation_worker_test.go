@@ -112,6 +112,7 @@ func (sw *simWorker) report() {
 		r.Tasks = append(r.Tasks, rpc.TaskReport{TaskKey: t.spec.TaskKey, Slots: t.spec.Slots, State: t.state, Error: t.err, Failure: t.failure, Link: t.link, Kind: t.kind,
 			Movable: t.head != nil && t.state == rpc.Running, Rebalance: t.rebalance, Abandoned: t.abandoned})
 	}
+	sw.addWork(r)
 	at := max(s.toMaster, w.now+w.delay()) + time.Duration(len(r.Tasks))*simTaskCost
 	s.toMaster = at
 	w.after(at-w.now, func() {

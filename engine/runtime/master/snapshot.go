@@ -41,6 +41,8 @@ type NodeSnapshot struct {
 	Disconnected bool          // its session has ended: it may be lost, or reconnect
 	// Draining is when the node started to drain. It is valid if Info.Draining is set.
 	Draining time.Duration
+	// Loaded is since when Info.CPU has been at least overloadedFrom. It is valid while that is so.
+	Loaded time.Duration
 	// ObservedGeneration is the newest generation of desired tasks that Tasks reflect.
 	ObservedGeneration uint64
 	// Volumes names the volume of each path that the master asked about. See rpc.Report.
@@ -240,6 +242,8 @@ type (
 	Rebalance struct {
 		Pipeline state.Pipeline
 		From, To Placement
+		Work     map[string]int // the millicores that the move adds to each node, by ID
+		ByLoad   bool           // it relieves an overloaded node
 	}
 	// AbandonMove gives up the last Rebalance of a pipeline, which continues or returns to where it was.
 	AbandonMove struct {

@@ -216,6 +216,9 @@ func (n *NodeSnapshot) applyInfo(report *rpc.Report, now time.Duration) (changed
 	if otherPhase {
 		n.Draining = now
 	}
+	if otherPhase || n.Info.CPU < overloadedFrom {
+		n.Loaded = now
+	}
 	changed = otherPhase || info.Waits != n.Info.Waits || !maps.Equal(info.Tags, n.Info.Tags) || !maps.Equal(report.Volumes, n.Volumes)
 	n.Info = info
 	n.Heard = now

@@ -124,6 +124,8 @@ type TaskReport struct {
 	Progress *Progress        `json:"progress,omitempty"` // in the same reports as Load
 	// Idle indicates that a subtask has had no rows for some seconds. Its Load stands until it is reported again.
 	Idle bool `json:"idle,omitempty"`
+	// Work is the part of NodeInfo.CPU that is due to a streaming subtask. It moves in the same steps.
+	Work int `json:"work,omitempty"`
 	// SinceGeneration is the first generation of desired tasks made after the master knew of the task's end.
 	SinceGeneration uint64    `json:"-"`
 	Assigned        time.Time `json:"-"` // when its worker received it
@@ -150,6 +152,10 @@ type NodeInfo struct {
 	Processors int `json:"processors,omitempty"`
 	// Busy indicates that the node has used nearly all of its processor time in the last second. Nodes of 0.4.0 never set it.
 	Busy bool `json:"busy,omitempty"`
+	// Millicores is how much processor time the node may use, and CPU is the percentage of that which it has lately used. CPU moves in
+	// steps, so that an idle node reports nothing. Both are 0 up to 0.4.0.
+	Millicores int `json:"millicores,omitempty"`
+	CPU        int `json:"cpu,omitempty"`
 	// Release is release.Current of its program; "" up to 0.2.0.
 	Release string `json:"release,omitempty"`
 	// Files identifies the file tree that the node sees: nodes with the same value see the same files. ""

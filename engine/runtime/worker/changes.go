@@ -14,7 +14,9 @@ func (w *Worker) nextReport(s *session, sample bool) *rpc.Report {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.refreshVolumes()
-	w.cpu.measure(w.now())
+	if w.cpu.measure(w.now()) {
+		w.apportionWork()
+	}
 	rules := w.lease.current()
 	r := &rpc.Report{
 		Seq:                s.next(w.now()),
@@ -61,6 +63,8 @@ func (w *Worker) nodeInfo() rpc.NodeInfo {
 	node.Draining = node.Draining || w.draining
 	node.Volumes = true
 	node.Busy = w.cpu.isBusy()
+	node.Millicores = int(1000 * w.cpu.limit)
+	node.CPU = w.cpu.percent
 	return node
 }
 
@@ -189,6 +193,12 @@ func (r *runningTask) sample(withLoad bool) rpc.TaskReport {
 		out.Load = r.load()
 		out.Progress = r.progress()
 		out.Idle = r.idleness.observe(out.Load, r.streaming.Load())
+		r.effort.observe(out.Load)
 	}
+	if out.Idle {
+		r.effort.average = 0
+		r.work = 0
+	}
+	out.Work = r.work
 	return out
 }

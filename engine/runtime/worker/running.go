@@ -29,7 +29,11 @@ type runningTask struct {
 	requests  announcements
 	streaming atomic.Bool
 	moveWaits atomic.Bool // see plan.Pipeline.MoveWaits
-	idleness  idleness    // guarded by Worker.mu
+
+	// These are guarded by Worker.mu.
+	idleness idleness
+	effort   effort
+	work     int // see rpc.TaskReport
 
 	// The lease uses these without taking mu, since a task checks the lease while it holds its own locks.
 	gate       *pause.Gate
