@@ -118,7 +118,7 @@ bench: build ## the figures beside the peers, into build/bench (BENCHFLAGS=-help
 	go run -tags $(TAGS) ./appliance/testbed/bench $(BENCHFLAGS)
 	go test -tags $(TAGS),faults -run '^$$' -bench . -benchtime 3x -timeout 60m ./appliance/testbed/faults
 	SEIKAN_BIN=$(CURDIR)/bin/seikan go test -tags $(TAGS),processes -run '^$$' -bench . -benchtime 1x -v -timeout 90m ./appliance/testbed/growth
-	go test -tags $(TAGS),cdc -run '^$$' -bench Balance -benchtime 1x -timeout 30m ./appliance/testbed/endtoend
+	go test -tags $(TAGS),cdc -run '^$$' -bench 'Balance|Crowd' -benchtime 1x -timeout 60m ./appliance/testbed/endtoend
 	go test -tags $(TAGS),cdc -run '^$$' -bench SaveAChange -benchtime 3x ./appliance/testbed/resync
 	go test -tags $(TAGS) -run '^$$' -bench RestartWithLongHistory -benchtime 3x ./appliance/node
 	go test -tags $(TAGS) -run '^$$' -bench 'Questions|KeepHistory' -benchtime 5x ./db/views/viewstest ./appliance/history

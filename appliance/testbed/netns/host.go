@@ -81,32 +81,36 @@ func (h *Host) Run(name string, args ...string) error {
 	return nil
 }
 
-// Dial connects from inside. A socket stays in the network namespace in which it was created.
+// Dial connects from inside.
 func (h *Host) Dial(ctx context.Context, network, addr string) (net.Conn, error) {
-	type result struct {
-		conn net.Conn
-		err  error
-	}
-	done := make(chan result, 1)
+	return openInside(h, func() (net.Conn, error) { return new(net.Dialer).DialContext(ctx, network, addr) })
+}
+
+// Listen listens inside.
+func (h *Host) Listen(network, addr string) (net.Listener, error) {
+	return openInside(h, func() (net.Listener, error) { return net.Listen(network, addr) })
+}
+
+// openInside calls open in the host's network namespace. A socket stays in the namespace in which it was created.
+func openInside[S any](h *Host, open func() (S, error)) (socket S, err error) {
+	done := make(chan struct{})
 	go func() {
+		defer close(done)
 		runtime.LockOSThread()
-		home, err := enter("/proc/thread-self/ns/net", filepath.Join("/proc", h.pid(), "ns/net"))
-		if err != nil {
-			runtime.UnlockOSThread()
-			done <- result{nil, err}
+		defer runtime.UnlockOSThread()
+		var home *os.File
+		if home, err = enter("/proc/thread-self/ns/net", filepath.Join("/proc", h.pid(), "ns/net")); err != nil {
 			return
 		}
-		conn, err := new(net.Dialer).DialContext(ctx, network, addr)
+		socket, err = open()
 		// The thread must return to its namespace and not exit: the processes that it has started would exit
 		// with it.
 		if err := errors.Join(unix.Setns(int(home.Fd()), unix.CLONE_NEWNET), home.Close()); err != nil {
 			panic("the test's thread is lost in another network: " + err.Error())
 		}
-		runtime.UnlockOSThread()
-		done <- result{conn, err}
 	}()
-	r := <-done
-	return r.conn, r.err
+	<-done
+	return socket, err
 }
 
 // enter moves the thread to another network namespace and returns the previous one.

@@ -1,0 +1,61 @@
+package testbed
+
+import (
+	"crypto/rand"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+)
+
+// Reach lets an isolated node connect to a server on the test's loopback interface, at the same address.
+func (n *Node) Reach(addr string) {
+	c := n.cluster
+	c.t.Helper()
+	listener, err := n.host.Listen("tcp", addr)
+	c.check(err)
+	c.t.Cleanup(func() { c.check(listener.Close()) })
+	go func() {
+		for {
+			client, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			go relay(client, addr)
+		}
+	}()
+}
+
+// relay copies in both directions until one side ends.
+func relay(client net.Conn, addr string) {
+	defer client.Close()
+	server, err := net.Dial("tcp", addr)
+	if err != nil {
+		return
+	}
+	go func() {
+		defer server.Close()
+		_, _ = io.Copy(server, client)
+	}()
+	_, _ = io.Copy(client, server)
+}
+
+// LimitCPU puts the node's present process into a control group with a quota of processors, which needs root.
+func (n *Node) LimitCPU(processors float64) {
+	c := n.cluster
+	c.t.Helper()
+	const period = 100_000 // microseconds, the kernel's default
+	root, file := "/sys/fs/cgroup", "cpu.max"
+	if _, err := os.Stat("/sys/fs/cgroup/cpu/cpu.cfs_quota_us"); err == nil { // version 1
+		root, file = "/sys/fs/cgroup/cpu", "cpu.cfs_quota_us"
+	}
+	group := filepath.Join(root, "seikan-testbed-"+rand.Text())
+	c.check(os.Mkdir(group, 0o755))
+	c.t.Cleanup(func() {
+		n.reap()
+		c.check(os.Remove(group))
+	})
+	c.check(os.WriteFile(filepath.Join(group, file), fmt.Append(nil, int(processors*period)), 0o644))
+	c.check(os.WriteFile(filepath.Join(group, "cgroup.procs"), fmt.Append(nil, n.PID()), 0o644))
+}
