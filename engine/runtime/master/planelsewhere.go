@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/release"
@@ -13,6 +14,9 @@ import (
 
 // mostStandIns is how many other nodes try to plan a job.
 const mostStandIns = 2
+
+// standInAfter is how long this node plans alone. A pooled connection whose packets are dropped can use up all the time for planning.
+const standInAfter = planWithin / 3
 
 // planAnywhere plans a job without local data here or, if this node may be the obstacle, on a worker. If all fail, it returns the
 // failure of this node.
@@ -24,16 +28,31 @@ func (p *planner) planAnywhere(ctx context.Context, job state.Job) Planned {
 		}
 		standIns = standIns[1:]
 	}
-	own := p.cluster.PlanJob(ctx, p.jobs, job)
-	if f := own.Failure; f == nil || f.Permanent || f.Full || f.Stack != "" {
-		return own
+	standInCtx, stopStandIns := context.WithCancel(ctx)
+	defer stopStandIns()
+	var own Planned
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		own = p.cluster.PlanJob(ctx, p.jobs, job)
+		if f := own.Failure; f == nil || f.Permanent || f.Full || f.Stack != "" {
+			stopStandIns()
+		}
+	}()
+	select {
+	case <-ended:
+	case <-time.After(standInAfter):
 	}
 	for _, addr := range standIns {
-		if out, ok := p.planOnStandIn(ctx, addr, job.ID); ok {
+		if standInCtx.Err() != nil {
+			break
+		}
+		if out, ok := p.planOnStandIn(standInCtx, addr, job.ID); ok {
 			p.reach.suspect(self, out.Summary.Servers)
 			return out
 		}
 	}
+	<-ended
 	return own
 }
 
