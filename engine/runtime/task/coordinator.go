@@ -124,6 +124,9 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	pc.enumeration.exposure = p.Exposure(0)
 	pc.enumeration.caughtUp = pc.cfg.cutover.IsReleasing()
 	pc.enumeration.withheld = pc.savesSplits()
+	if p.Parallelism > 1 && !p.Source.Source.Traits().Unbounded && p.MayRepeat() {
+		pc.enumeration.awaitAllSubtasks()
+	}
 	pc.traits = p.Source.Source.Traits()
 	pc.enumeration.watches = pc.traits.Unbounded && pc.enumeration.handover.listener == nil
 	pc.enumeration.handover.saved = pc.enumeration.handover.listener != nil

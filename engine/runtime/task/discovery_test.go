@@ -211,3 +211,19 @@ func TestSourceLearnsWhereSplitsEnded(t *testing.T) {
 		})
 	}
 }
+
+func TestSplitsMayWaitForAllSubtasks(t *testing.T) {
+	e := NewEnumeration(nil, 2, checkpoint.Enumeration{Done: true, Splits: []plugin.Split{{ID: "a"}, {ID: "b"}}})
+	e.awaitAllSubtasks()
+	if _, ok, _ := e.Next(t.Context(), 0, 0); ok {
+		t.Fatal("a subtask has got a split while another one may still fail to connect")
+	}
+	changed := e.Changed()
+	if _, ok, _ := e.Next(t.Context(), 1, 0); !ok {
+		t.Fatal("the last subtask has got no split")
+	}
+	<-changed
+	if _, ok, _ := e.Next(t.Context(), 0, 0); !ok {
+		t.Error("the first subtask has got no split")
+	}
+}

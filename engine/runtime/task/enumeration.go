@@ -28,6 +28,7 @@ type Enumeration struct {
 	withheld    bool          // readers get nothing yet
 	outdated    bool          // source wants a new plan
 
+	absent   map[int]bool // subtasks that must ask for a split before any gets one
 	waiting  []plugin.Split
 	assigned map[string]*assignment
 	open     int   // assigned and not read to their end
@@ -251,11 +252,24 @@ func (e *Enumeration) Changed() <-chan struct{} {
 	return e.changed
 }
 
+// awaitAllSubtasks keeps the splits back until each subtask has opened its writers. One that cannot connect restarts the pipeline, which
+// would repeat the rows that the others have written meanwhile.
+func (e *Enumeration) awaitAllSubtasks() {
+	e.absent = map[int]bool{}
+	for subtask := range e.parallelism {
+		e.absent[subtask] = true
+	}
+}
+
 // Next gives a split to a subtask. (Splits)
 func (e *Enumeration) Next(_ context.Context, subtask int, passed int64) (s plugin.Split, ok bool, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.withheld {
+	if e.absent[subtask] {
+		delete(e.absent, subtask)
+		e.notify()
+	}
+	if e.withheld || len(e.absent) > 0 {
 		return plugin.Split{}, false, nil
 	}
 	for i, s := range e.waiting {
