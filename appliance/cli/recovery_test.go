@@ -9,6 +9,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"seikan/engine/plugin"
 )
 
 // secondDay has an incremental job that copies the table a, whose target refuses negative totals.
@@ -152,25 +154,72 @@ func TestP16TheSameCommandRecoversAfterAKill(t *testing.T) {
 func TestP16ACorrectedFileIsDeliveredAndAChangedOneIsNoticed(t *testing.T) {
 	t.Parallel()
 	for _, alsoChanged := range []bool{false, true} {
-		d := newSecondDay(t, "")
-		if err := os.Mkdir(filepath.Join(d.dir, "in"), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		d.file("in/1.csv", "1,1\n")
-		d.file("in/2.csv", strings.Repeat("2,2\n", 10))
-		d.file("in/3.csv", "3,bad\n")
-		d.file("j.conf", fmt.Sprintf(`env { job.name = j, %s }
+		t.Run(fmt.Sprint("changed=", alsoChanged), func(t *testing.T) {
+			d := newSecondDay(t, "")
+			if err := os.Mkdir(filepath.Join(d.dir, "in"), 0o755); err != nil {
+				t.Fatal(err)
+			}
+			d.file("in/1.csv", "1,1\n")
+			d.file("in/2.csv", strings.Repeat("2,2\n", 10))
+			d.file("in/3.csv", "3,bad\n")
+			d.file("j.conf", fmt.Sprintf(`env { job.name = j, %s }
 source { LocalFile { path = in, file_format_type = csv, discovery_mode = new, schema { fields { id = int, total = int } } } }
 sink { %s }`, slowly, d.sink))
-		d.output(1, "run", "j.conf")
-		d.file("in/3.csv", "3,3\n")
-		if alsoChanged {
-			d.file("in/1.csv", "1,100\n")
-			d.says(1, "1.csv has changed since an earlier run delivered it. ", "run", "j.conf")
-		} else {
-			d.output(0, "run", "j.conf")
+			d.output(1, "run", "j.conf")
+			d.file("in/3.csv", "3,3\n")
+			if alsoChanged {
+				d.file("in/1.csv", "1,100\n")
+				d.says(1, "1.csv has changed since an earlier run delivered it. ", "run", "j.conf")
+			} else {
+				d.output(0, "run", "j.conf")
+			}
+			d.expect("out.db", countsOfA, "12 3")
+		})
+	}
+}
+
+// The ledger alone knows what the failed run has delivered, since it has no checkpoint.
+func TestP16AResumedLoadVerifiesTheRowsThatItSkips(t *testing.T) {
+	t.Parallel()
+	lines := func(from, to int) string {
+		var text strings.Builder
+		for id := from; id <= to; id++ {
+			fmt.Fprintf(&text, "%d,1\n", id)
 		}
-		d.expect("out.db", countsOfA, "12 3")
+		return text.String()
+	}
+	const rows = 2*plugin.BatchRows + 100
+	body := lines(3, rows-1)
+	for name, c := range map[string]struct {
+		first, second string
+		exit          int
+		says          string
+	}{
+		"only corrected":           {lines(1, 1), lines(2, 2), 0, ""},
+		"a delivered row is gone":  {lines(1, 1), "", 1, "seikan jobs forget"},
+		"a delivered row differs":  {lines(1, 1), "2,9\n", 1, "may no longer begin with"},
+		"a delivered file differs": {"1,9\n", lines(2, 2), 1, "1.csv has changed since an earlier run delivered it"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newSecondDay(t, "")
+			if err := os.Mkdir(filepath.Join(d.dir, "in"), 0o755); err != nil {
+				t.Fatal(err)
+			}
+			d.file("in/1.csv", lines(1, 1))
+			d.file("in/2.csv", lines(2, 2)+body+fmt.Sprint(rows, ",-1\n"))
+			d.file("j.conf", `env { job.name = j, job.retry.times = 0 }
+source { LocalFile { path = in, file_format_type = csv, discovery_mode = new, schema { fields { id = int, total = int } } } }
+sink { `+strings.Replace(d.sink, "batch_size = 5", "batch_size = 1000", 1)+` }`)
+			d.output(1, "run", "j.conf")
+			d.expect("out.db", "SELECT count(*) > 2 FROM a", "1")
+
+			d.file("in/1.csv", c.first)
+			d.file("in/2.csv", c.second+body+fmt.Sprint(rows, ",1000\n"))
+			d.says(c.exit, c.says, "run", "j.conf")
+			if c.exit == 0 {
+				d.expect("out.db", countsOfA, fmt.Sprint(rows, " ", rows))
+			}
+		})
 	}
 }
 

@@ -92,6 +92,7 @@ type ResolvedReader struct {
 	Reader Reader
 
 	CheckpointListener CheckpointListener
+	DeliveryChecker    DeliveryChecker
 	Interrupter        Interrupter
 }
 
@@ -99,6 +100,7 @@ type ResolvedReader struct {
 func ResolveReader(r Reader) ResolvedReader {
 	out := ResolvedReader{Reader: r}
 	out.CheckpointListener, _ = r.(CheckpointListener)
+	out.DeliveryChecker, _ = r.(DeliveryChecker)
 	out.Interrupter, _ = r.(Interrupter)
 	return out
 }

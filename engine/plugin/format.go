@@ -115,6 +115,12 @@ type FileReading interface {
 	Open(ctx context.Context, task Task, split Split, f File, piece Range, schema *record.Schema) (SplitReader, error)
 }
 
+// PrefixChecker is a FileReading whose positions have a checksum, so that it can continue in a file that has changed after them.
+type PrefixChecker interface {
+	// SamePrefix reports whether the piece is known to be the same before at as when at was reached. If at.Done, it must end there.
+	SamePrefix(ctx context.Context, f File, piece Range, at record.Position) (bool, error)
+}
+
 // FileWriting makes encoders for the files of one table. It is safe for concurrent use.
 type FileWriting interface {
 	// Extension is codec suffix and format suffix: ".snappy.parquet".

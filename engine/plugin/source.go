@@ -208,6 +208,12 @@ type Reader interface {
 	Close() error
 }
 
+// DeliveryChecker is a Reader that can tell whether a split has changed since an earlier attempt read it.
+type DeliveryChecker interface {
+	// CheckDelivered is called instead of Add if the ledgers have the whole split, up to split.At. It reports a change as a difference.
+	CheckDelivered(ctx context.Context, split Split) error
+}
+
 // CheckpointListener is a Reader that is notified of completed checkpoints once the sinks have committed them, to
 // commit consumer offsets or acknowledge messages.
 type CheckpointListener interface {

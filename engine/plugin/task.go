@@ -112,7 +112,7 @@ type DeliveryHistory interface {
 	Claimed(ctx context.Context) (map[string]string, error)
 }
 
-// RevisedNote begins the key of a note that a reader sets if it reads a claimed item from its start in another version, as after a
+// RevisedNote begins the key of a note that a reader sets if it delivers a claimed item in another version, as after a
 // correction. The item's key follows, without its scope, and the text is the version that then counts as delivered.
 const RevisedNote = "revised "
 

@@ -31,8 +31,8 @@ var abilityRules = []abilityRule{
 		resolvers: []string{pluginResolver},
 		instead:   "the structs in " + pluginResolver,
 		// These extend files and formats, which only connectors open.
-		exempt: []string{"BufferingEncoder", "LossyWriting", "MessageInferrer", "Observer", "Prefetcher", "Recognizer",
-			"RowChecker", "RowLocator"},
+		exempt: []string{"BufferingEncoder", "LossyWriting", "MessageInferrer", "Observer", "Prefetcher", "PrefixChecker",
+			"Recognizer", "RowChecker", "RowLocator"},
 	},
 }
 

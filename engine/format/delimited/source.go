@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -23,7 +24,7 @@ import (
 // Source is a plugin.FileReading for formats with one row per line.
 //
 // The position of a row is its offset in the text of the file, after decompression and in UTF-8, as an 8-byte
-// big-endian integer.
+// big-endian integer. At the end of a batch, the CRC-32 of the piece's rows before it follows.
 type Source struct {
 	Scanner Scanner
 	Rules   Rules
@@ -66,8 +67,13 @@ func (s *Source) Open(ctx context.Context, task plugin.Task, split plugin.Split,
 		return r, nil
 	}
 	from, skip := piece.From, split.At.Rows
-	if len(split.At.Token) == 8 {
-		from, skip = int64(binary.BigEndian.Uint64(split.At.Token)), 0
+	switch token := split.At.Token; len(token) {
+	case offsetSize:
+		from, skip = int64(binary.BigEndian.Uint64(token)), 0
+		r.lacksSum = true
+	case summedSize:
+		from, skip = int64(binary.BigEndian.Uint64(token)), 0
+		r.sum = binary.BigEndian.Uint32(token[offsetSize:])
 	}
 	if err := r.open(ctx, from, piece.To); err != nil {
 		return nil, err
@@ -129,6 +135,8 @@ type reader struct {
 	above    int64 // line ends before start, if counted
 	counted  bool
 	consumed int    // bytes in the current batch
+	sum      uint32 // CRC-32 of the consumed rows of the piece
+	lacksSum bool   // reading has resumed at a position without one
 	last     []byte // start of the last row
 	release  func() // of the reservation for a long row, or nil
 }
@@ -188,6 +196,7 @@ func (r *reader) scan(ctx context.Context) (int, bool, error) {
 }
 
 func (r *reader) consume(n int) {
+	r.sum = crc32.Update(r.sum, crc32.IEEETable, r.in.data()[:n])
 	r.in.consumeRows(n)
 	r.consumed += n
 }
@@ -244,7 +253,7 @@ func (r *reader) Next(ctx context.Context) (*record.Batch, error) {
 		return nil, plugin.ErrEnd
 	}
 	from := r.at
-	r.at = r.position(int64(r.rows), r.in.offset)
+	r.at = r.summed(r.position(int64(r.rows), r.in.offset))
 	b, err := r.batch(ctx, r.split.ID, from, r.at)
 	if err == nil && r.source.Fields != nil && b.Data.NumCols() > 1 && hasBlankRow(b.Data.Columns()) {
 		r.source.warned.Warn(r.task.Log, "blank", "rows without any value, such as ,,, are read as rows of nulls", "file", r.file.Name())

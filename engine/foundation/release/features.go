@@ -20,6 +20,8 @@ const (
 	SurveyedTargets Feature = "0.5.0"
 	// QueryTableNames names the rows of a query after the table that it reads.
 	QueryTableNames Feature = "0.5.0"
+	// StampedFiles records in each position the version of the file, and saves the pieces of large files before a ledger names them.
+	StampedFiles Feature = "0.5.0"
 	// VoteHandovers gives the vote of a node that is drained or stops to a spare.
 	VoteHandovers Feature = "0.5.0"
 )

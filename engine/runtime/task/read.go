@@ -168,6 +168,11 @@ func (c *Subtask) startSplit(ctx context.Context, s plugin.Split) error {
 			c.transformCounts = account.AddCounts(c.transformCounts, map[string]int64{key: rows})
 		}
 		s.At = at
+		if checker := c.reader.DeliveryChecker; checker != nil && at.Done {
+			if err := pause.From(ctx).Do(ctx, busyStartingSplit, func() error { return checker.CheckDelivered(ctx, s) }); err != nil {
+				return inVertex(c.cfg.Pipeline.Source.Action, inSplit(s.ID, err))
+			}
+		}
 	}
 	if s.At.Done = s.At.Done || c.quota.exceeded(); s.At.Done {
 		c.abandonSplits()

@@ -56,15 +56,22 @@ func version(f Info) string {
 	return strconv.FormatInt(f.Size, 10) + " " + strconv.FormatInt(f.ModTime.UnixNano(), 10)
 }
 
-// noteRevision records that a reader begins a file in another version than the run has claimed. The next run would otherwise take
+// noteRevision records that the targets get a file in another version than the run has claimed. The next run would otherwise take
 // a file that was corrected after a failure for one that has changed since its delivery.
 func (t *table) noteRevision(ctx context.Context, task plugin.Task, p piece, now Info) error {
 	hasChanged := p.Revised || now.Size != p.Size || (p.Modified != 0 && now.ModTime.UnixNano() != p.Modified)
-	if !t.onlyNew || !p.Whole || !hasChanged || task.Attempt <= 1 || task.Notes == nil {
+	if !p.Whole || !hasChanged {
 		return nil
 	}
-	now.Path = string(p.Path)
-	return task.Notes.Set(ctx, plugin.RevisedNote+t.keyIn("")(now), version(now))
+	return t.noteVersion(ctx, task, p, version(now))
+}
+
+// noteVersion sets the version in which the file of a piece counts as delivered.
+func (t *table) noteVersion(ctx context.Context, task plugin.Task, p piece, delivered string) error {
+	if !t.onlyNew || task.Attempt <= 1 || task.Notes == nil {
+		return nil
+	}
+	return task.Notes.Set(ctx, plugin.RevisedNote+t.keyIn("")(Info{Path: string(p.Path)}), delivered)
 }
 
 // selectFiles returns the files that the job reads, and the paths of those that have changed since the run claimed them. resumed

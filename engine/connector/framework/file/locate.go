@@ -23,6 +23,8 @@ func (s *source) Locate(ctx context.Context, split plugin.Split, skip int64) (pl
 // locate returns the place of a row, or "" if the format does not know it.
 func locate(ctx context.Context, r plugin.SplitReader, skip int64) (string, error) {
 	switch x := r.(type) {
+	case *stamped:
+		return locate(ctx, x.SplitReader, skip)
 	case *watched:
 		return locate(ctx, x.SplitReader, skip)
 	case *withConstants:

@@ -45,7 +45,7 @@ func Pinned(ctx context.Context, path string) Info {
 // Replaced returns the error for an object that no longer has the version that the job has listed.
 func Replaced(path string) error {
 	return retry.Permanent(advice.Errorf("%s was replaced since the job listed it, and the job does not mix rows of two versions; "+
-		"delete any rows that it has appended, and rerun the job instead of restoring it", advice.Place(path)))
+		startOver, advice.Place(path)))
 }
 
 // listsObjects reports whether the files of the table have versions.

@@ -17,9 +17,17 @@ import (
 )
 
 func (s *source) Reader(_ context.Context, task plugin.Task) (plugin.Reader, error) {
-	return plugin.SequentialReader(func(ctx context.Context, split plugin.Split) (plugin.SplitReader, error) {
+	open := func(ctx context.Context, split plugin.Split) (plugin.SplitReader, error) {
 		return s.open(ctx, task, split)
-	}), nil
+	}
+	return reader{Reader: plugin.SequentialReader(open), source: s, task: task}, nil
+}
+
+// reader is a sequential reader that is also a plugin.DeliveryChecker.
+type reader struct {
+	plugin.Reader
+	source *source
+	task   plugin.Task
 }
 
 func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split) (plugin.SplitReader, error) {
@@ -46,17 +54,10 @@ func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split)
 	if err != nil {
 		return nil, openError(name, err)
 	}
-	isObject := info.Version != 0
-	ledgerMayBeAhead := task.SkipsByCount && task.Attempt > 1
-	resumed := split.At.Rows > 0 || (isObject && ledgerMayBeAhead)
-	if err := p.unchanged(info, resumed, !isObject && !t.found.isEntry(name)); err != nil {
-		return nil, retry.Permanent(err)
+	if err := t.checkResumable(ctx, task, split, p, info); err != nil {
+		return nil, err
 	}
-	if split.At.Rows == 0 && !ledgerMayBeAhead { // all rows of this version reach the target
-		if err := t.noteRevision(ctx, task, p, info); err != nil {
-			return nil, err
-		}
-	}
+	split.At, _ = unstamp(split.At)
 	f := t.file(info).counted(ctx, split.Bytes)
 	var r plugin.SplitReader
 	if t.archive == "" {
@@ -67,7 +68,7 @@ func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split)
 	if err != nil {
 		return nil, advice.Errorf("open %s: %w", advice.Place(p.Path), err)
 	}
-	if p.To < 0 && !isObject {
+	if isObject := info.Version != 0; p.To < 0 && !isObject {
 		r = &watched{SplitReader: r, file: f, complete: t.complete(), changed: func(cause string) {
 			task.ReportFor(split.Table, report.Difference{Code: report.ReadIncomplete, Cause: cause, Example: name,
 				Remedy: "run the job again when the file is complete; min_file_age_seconds skips files that are being written"})
@@ -75,6 +76,9 @@ func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split)
 	}
 	if t.archive == "" {
 		r = t.withPathColumns(r, name, "")
+	}
+	if t.stamps {
+		r = &stamped{SplitReader: r, stamp: stampOf(info)}
 	}
 	return r, nil
 }
@@ -94,10 +98,10 @@ func (p piece) unchanged(now Info, resumed, appendable bool) error {
 		return Replaced(string(p.Path))
 	case p.Version != 0 && p.Version == now.Version: // it may have been uploaded again
 	case now.Size < p.Size:
-		return advice.Errorf("%s shrank from %d to %d bytes since the job started to read it; rerun the job",
+		return advice.Errorf("%s shrank from %d to %d bytes since the job started to read it; "+startOver,
 			advice.Place(p.Path), advice.Plain(p.Size), advice.Plain(now.Size))
 	case now.Size > p.Size, p.Modified != 0 && !now.ModTime.IsZero() && now.ModTime.UnixNano() != p.Modified:
-		return advice.Errorf("%s was rewritten since the job started to read it; rerun the job", advice.Place(p.Path))
+		return advice.Errorf("%s was rewritten since the job started to read it; "+startOver, advice.Place(p.Path))
 	}
 	return nil
 }

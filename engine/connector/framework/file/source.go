@@ -12,6 +12,7 @@ import (
 
 	"seikan/engine/format/columnar"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -22,6 +23,9 @@ import (
 type source struct {
 	connector Connector
 	tables    []*table
+	// varies indicates that a restart must have the same splits. A ledger names a piece by its limits, which depend on the sizes of all
+	// files, and the positions of earlier releases hold only for the listed version of an object.
+	varies bool
 }
 
 var tableList = tables.Syntax{
@@ -50,6 +54,9 @@ func (c Connector) newSource(spec *option.Spec) func(context.Context, plugin.Job
 				if err := list.Claim(block, t.schema.Table()); err != nil {
 					return nil, err
 				}
+				// Appending to a binary file is its usual change, and nothing could verify it.
+				t.stamps = job.Has(release.StampedFiles) && t.format.Name() != binaryFormat
+				s.varies = s.varies || t.listsObjects() || (t.stamps && t.cutsFiles())
 				s.tables = append(s.tables, t)
 			}
 		}
@@ -71,8 +78,7 @@ func (s *source) Traits() plugin.SourceTraits {
 		Stored:     true,
 		NodeBound:  s.bound(),
 		OnlyNew:    slices.ContainsFunc(s.tables, func(t *table) bool { return t.onlyNew }),
-		// A position in a ledger holds only for the listed version, so a restart must have the same splits.
-		Varies: slices.ContainsFunc(s.tables, (*table).listsObjects),
+		Varies:     s.varies,
 	}
 }
 
@@ -104,6 +110,16 @@ const (
 	filesAtOnce    = 64 // files to split in one Discover
 	filesCutAtOnce = 8
 )
+
+// cutsFiles reports whether a file of the table may be split into pieces.
+func (t *table) cutsFiles() bool {
+	for f := range t.found.files.all() {
+		if f.Size > minPiece && t.divisible(f) {
+			return true
+		}
+	}
+	return false
+}
 
 func pieceSize(total int64, parallelism int) int64 {
 	return min(max(total/int64(plugin.PiecesPerTask*max(parallelism, 1)), minPiece), maxPiece)

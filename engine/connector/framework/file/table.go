@@ -30,6 +30,7 @@ type table struct {
 	reading plugin.FileReading
 	codec   compress.Codec
 	archive string // value of archive_compress_codec, or ""
+	stamps  bool   // see stamp.go
 	found   listResult
 
 	onlyNew  bool   // discovery_mode is new
