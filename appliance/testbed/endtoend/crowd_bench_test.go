@@ -7,6 +7,7 @@ import (
 	"compress/gzip"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -14,6 +15,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/wait"
 	"seikan/engine/runtime/rpc"
 )
@@ -163,7 +165,8 @@ sink { Console { log.print.data = false } }`, limit))
 	b.ReportMetric(float64(c.Logged("pipeline moved", "balance")), "moves")
 }
 
-// writeCostlyFiles returns a folder with 96 compressed JSON files.
+// writeCostlyFiles stores 96 compressed JSON files, and returns the options of their source. They are objects, because all tasks
+// of a job with local files run on one node.
 func writeCostlyFiles(b *testing.B) string {
 	var packed bytes.Buffer
 	w := gzip.NewWriter(&packed)
@@ -173,13 +176,19 @@ func writeCostlyFiles(b *testing.B) string {
 	if err := w.Close(); err != nil {
 		b.Fatal(err)
 	}
-	dir := b.TempDir()
-	for i := range 96 {
-		if err := os.WriteFile(filepath.Join(dir, fmt.Sprint(i, ".json.gz")), packed.Bytes(), 0o644); err != nil {
-			b.Fatal(err)
-		}
+	file := filepath.Join(b.TempDir(), "orders.json.gz")
+	if err := os.WriteFile(file, packed.Bytes(), 0o644); err != nil {
+		b.Fatal(err)
 	}
-	return dir
+	e := parts.Env(b, "s3", "S3_ENDPOINT", "S3_ACCESS_KEY", "S3_SECRET_KEY", "S3_BUCKET")
+	folder := "/" + uniqueName("costly")
+	upload := exec.Command("curl", "-fsS", "--aws-sigv4", "aws:amz:us-east-1:s3", "-u", e["S3_ACCESS_KEY"]+":"+e["S3_SECRET_KEY"],
+		"-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "-T", file, e["S3_ENDPOINT"]+"/"+e["S3_BUCKET"]+folder+"/[1-96].json.gz")
+	if out, err := upload.CombinedOutput(); err != nil {
+		b.Fatalf("%v: %s", err, out)
+	}
+	return fmt.Sprintf(`bucket = "s3a://%s", fs.s3a.endpoint = %q, access_key = %q, secret_key = %q, path = %q`,
+		e["S3_BUCKET"], e["S3_ENDPOINT"], e["S3_ACCESS_KEY"], e["S3_SECRET_KEY"], folder)
 }
 
 // secondsOn returns how long a job with parallelism 4 takes for the files, on nodes of 0.3 processors.
@@ -191,7 +200,7 @@ func secondsOn(b *testing.B, nodes int, input string) float64 {
 	}
 	began := time.Now()
 	id := c.Submit(c.Nodes[0], fmt.Sprintf(`env { parallelism = 4 }
-source { LocalFile { path = %q, file_format_type = json, compress_codec = gzip, schema { fields { id = int, text = string } } } }
+source { S3File { %s, file_format_type = json, compress_codec = gzip, schema { fields { id = int, text = string } } } }
 transform { Sql { query = "select id, regexp_replace(text, '[0-9]+', 'N') as text from dual" } }
 sink { Console { log.print.data = false } }`, input))
 	wait.For(b, "the job ends", func() bool { return slices.Contains([]string{"FINISHED", "FAILED"}, c.status(id)) })
