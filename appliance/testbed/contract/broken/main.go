@@ -72,8 +72,8 @@ func registerForgetful() {
 // emptying deletes the old rows without announcing it, and then fails.
 type emptying struct{ *bulk.Sink }
 
-func (e emptying) PrepareTable(ctx context.Context, _ plugin.Task) error {
-	sender, err := e.Open(ctx)
+func (e emptying) PrepareTable(ctx context.Context, task plugin.Task) error {
+	sender, err := e.Open(ctx, task)
 	if err != nil {
 		return err
 	}
@@ -112,8 +112,8 @@ func inject(s *bulk.Sink, opts *option.Values) {
 			return c, err
 		}, err
 	}
-	s.Open = func(ctx context.Context, _ plugin.Task) (bulk.Sender, error) {
-		sender, err := open(ctx)
+	s.Open = func(ctx context.Context, task plugin.Task) (bulk.Sender, error) {
+		sender, err := open(ctx, task)
 		if err != nil && fault == "leaks" {
 			err = fmt.Errorf("log in with %s: %w", opts.String("auth"), err)
 		}
