@@ -22,7 +22,7 @@ type attempts struct {
 }
 
 func newAttempts(t *testing.T) attempts {
-	env := parts.Env(t, "redis", "REDIS_ADDR", "REDIS_PASSWORD")
+	env := parts.Own(t, "redis").Env
 	return attempts{t, &server{seeds: []string{env["REDIS_ADDR"]}, password: env["REDIS_PASSWORD"]}, rand.Text()}
 }
 
