@@ -24,7 +24,7 @@ func (c conn) fence(task plugin.Task) error {
 		return nil
 	}
 	err := c.closeEarlierAttempts(fmt.Sprintf("seikan:%s:%d:", task.RunID, task.Pipeline), task.Attempt)
-	if _, isReply := errors.AsType[redis.Error](err); isReply && !transient.MatchString(err.Error()) {
+	if reply, isReply := errors.AsType[redis.Error](err); isReply && !transient.MatchString(string(reply)) {
 		return nil
 	}
 	return err

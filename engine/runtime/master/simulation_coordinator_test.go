@@ -119,7 +119,12 @@ func (h *simCoordinator) lead() {
 	subtasks := t.job().spec.shape.Pipelines[t.spec.Pipeline-1].Parallelism
 	h.links = make([]*simLink, subtasks)
 	h.enumeration = task.NewEnumeration(nil, subtasks, e)
-	h.protocol = checkpoint.NewProtocol(checkpoint.Config{Subtasks: subtasks, Interval: t.w.n.w.slow * t.job().spec.interval, Timeout: t.w.n.w.slow * 1200 * time.Millisecond, Tolerable: 3}, t.w.n.clock())
+	h.protocol = checkpoint.NewProtocol(checkpoint.Config{
+		Subtasks:  subtasks,
+		Interval:  t.w.n.w.slow * t.job().spec.interval,
+		Timeout:   t.w.n.w.slow * 1200 * time.Millisecond,
+		Tolerable: 3,
+	}, t.w.n.clock())
 	t.set(rpc.Running)
 	if h.asked != nil {
 		h.tell(h.asked)

@@ -109,7 +109,8 @@ func (sw *simWorker) report() {
 		Seq: s.seq, Epoch: sw.rules.Epoch(), ObservedGeneration: sw.rules.ObservedGeneration(), Volumes: maps.Clone(sw.volumes.names)}
 	r.Node.Busy = sw.isStarved()
 	for _, t := range sw.tasks {
-		r.Tasks = append(r.Tasks, rpc.TaskReport{TaskKey: t.spec.TaskKey, Slots: t.spec.Slots, State: t.state, Error: t.err, Failure: t.failure, Link: t.link, Kind: t.kind,
+		r.Tasks = append(r.Tasks, rpc.TaskReport{TaskKey: t.spec.TaskKey, Slots: t.spec.Slots, State: t.state, Error: t.err,
+			Failure: t.failure, Link: t.link, Kind: t.kind,
 			Movable: t.head != nil && t.state == rpc.Running, Rebalance: t.rebalance, Abandoned: t.abandoned})
 	}
 	sw.addWork(r)
