@@ -75,6 +75,10 @@ func serveFTP(c net.Conn, log *slog.Logger) error {
 			log.Info(command, "argument", argument)
 		case "PORT", "PASV":
 			log.Info(command)
+		case "CWD":
+			if strings.Contains(argument, "/out/") { // the target is empty
+				answer = ""
+			}
 		}
 		if answer == "" {
 			answer = "550"

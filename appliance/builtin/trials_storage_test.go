@@ -76,6 +76,9 @@ func writeFiles(source, format, options string) string {
 sink { LocalFile { path = "${dir}/out", tmp_path = "${dir}/tmp", file_format_type = ` + format + "\n" + inFormat[format] + "\n" + options + ` } }`
 }
 
+// writeDeltaLog makes ${dir}/table look like the folder of a Delta table.
+var writeDeltaLog = strings.Replace(writeFiles(rowsOfFiles, "json", ""), "${dir}/out", "${dir}/table/_delta_log", 1)
+
 func fileSource(format string) trial {
 	read := `path = "${dir}/out", file_format_type = ` + format + "\n" + inFormat[format]
 	switch format {
@@ -124,12 +127,19 @@ func fileSource(format string) trial {
 	for _, job := range jobs[:2] { // for archive_as_directory
 		jobs = append(jobs, strings.Replace(job, "${dir}/out", "${dir}/out.zip/out", 1))
 	}
+	for _, job := range jobs[:2] { // for plain_folder and report_omitted
+		jobs = append(jobs, strings.Replace(job, "${dir}/out", "${dir}/table", 1))
+		if format == "text" || format == "csv" {
+			jobs = append(jobs, strings.Replace(job, read, read+"\nskip_header_row_number = 1", 1))
+		}
+	}
 	t := trial{
 		variant: format,
 		zipped:  true,
 		before:  []string{writeFiles(source, written, `have_partition = true, partition_by = [id], partition_dir_expression = "dt=2024-01-0${v0}", is_partition_field_write_in_file = true`)},
 		jobs:    jobs,
 	}
+	t.before = append(t.before, writeDeltaLog)
 	if format == "binary" { // for binary_all_files
 		t.before = append(t.before, strings.Replace(t.before[0], "${dir}/out", "${dir}/out/_hidden", 1))
 	}
@@ -150,9 +160,10 @@ func fileSink(format string) trial {
 	withEquals := strings.Replace(source, "José", "J=é", 1)
 	return trial{
 		variant: format,
-		before:  []string{before},
+		before:  []string{before, writeDeltaLog},
 		jobs: []string{
 			writeFiles(source, format, ordered),
+			strings.Replace(writeFiles(source, format, ordered), `${dir}/out", tmp_path`, `${dir}/table", tmp_path`, 1),
 			writeFiles(withEquals, format, `custom_filename = true, file_name_expression = "${now}_${transactionId}", `+
 				`have_partition = true, partition_by = [id, name]`),
 			writeFiles(none, format, `custom_filename = true, file_name_expression = x, is_enable_transaction = false`),

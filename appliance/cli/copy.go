@@ -79,7 +79,7 @@ func copyCommand(t *terminal) *cobra.Command {
 	f.BoolVar(&r.restart, "restart", false, "start a copy from a database over, even if it was interrupted or cut over")
 	f.BoolVar(&r.cutover, "cutover", false, "with --follow, catch up, compare the numbers of rows, add constraints, advance sequences and end the copy")
 	f.BoolVar(&r.verify.on, "verify", false,
-		"compare all rows by key and value after a database copy, or at its cutover, and fail if they differ")
+		"compare all rows by key and value after a database copy, and fail if they differ; a cutover does so unless --verify=false")
 	f.BoolVarP(&r.yes, "yes", "y", false, "with --replace, also delete a folder's other files of the same format; "+
 		"in a database copy, do not ask about the target's tables and rows; after a failed copy, add the rows that it has left again")
 	f.BoolVar(&r.print, "print", false, "print the job file and copy nothing")

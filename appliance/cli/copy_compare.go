@@ -33,8 +33,6 @@ func (c *databaseCopy) compare(ctx context.Context, t *terminal, request runRequ
 		rows += table.Source
 		if !table.Equal() {
 			differing++
-		}
-		if !table.Equal() || len(table.Converted) > 0 {
 			err = errors.Join(err, printCompared(t.err, table))
 		}
 	}

@@ -55,6 +55,9 @@ func (r *copyRequest) defineDatabase(ctx context.Context, t *terminal, c jobgen.
 		Env:         c.Env,
 		Snapshot:    true,
 	}
+	if err := d.FollowFolder(ctx); err != nil {
+		return d, exitUsage, err
+	}
 	if err := d.ChooseObjects(r.allObjects, r.privileges); err != nil {
 		return d, exitUsage, err
 	}

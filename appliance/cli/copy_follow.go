@@ -78,7 +78,7 @@ func (f *followRun) follow(ctx context.Context, t *terminal, request runRequest)
 
 // comparison says how a cutover checks the rows.
 func (f *followRun) comparison() string {
-	if f.verify.compares(f.fills) {
+	if f.verify.compares(true) {
 		return "compares the rows"
 	}
 	return "counts the rows"
@@ -109,7 +109,7 @@ func (f *followRun) report(t *terminal, code int) {
 		printCutover(t.err, f.result)
 	case f.result.Status == state.CutoverFailed && code == exitFailed:
 		rowsDiffer := slices.ContainsFunc(f.result.Problems, func(p state.CutoverProblem) bool { return p.Code == state.RowsDiffer })
-		if rowsDiffer && f.fills && f.result.Verify {
+		if rowsDiffer && f.result.Verify {
 			fmt.Fprintln(t.err, "note: seikan verify SOURCE TARGET, with the same choice of tables, shows the rows\n  "+conversionRemedy)
 		}
 		fmt.Fprintln(t.err, "The copy has not ended: without --cutover, the same command keeps following the changes.")
@@ -215,7 +215,7 @@ func (f *followRun) begin(ctx context.Context, r *localRun) error {
 	r.scan.end()
 	r.digest.flush(false)
 	if f.cutover {
-		options := state.CutoverOptions{Verify: f.verify.compares(f.fills)}
+		options := state.CutoverOptions{Verify: f.verify.compares(true), ByDefault: !f.verify.given && !f.fills}
 		_, err := r.state.Jobs.RequestCutover(context.WithoutCancel(ctx), r.run.JobID(), options)
 		if err != nil {
 			return err

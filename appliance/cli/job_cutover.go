@@ -30,7 +30,7 @@ func cutoverCommand(t *terminal, place *clusterTarget, output *string) *cobra.Co
 		Short: "End a migration once the targets equal the source",
 		Long: "JOB is the name or the ID of a running job that follows the changes of a database. If several such runs have the name,\n" +
 			"the command lists them and changes nothing. Stop everything that writes to the source first.\n\n" +
-			"The job catches up, compares the numbers of rows, adds definitions, advances sequences, drops its replication\n" +
+			"The job catches up, compares all rows, adds definitions, advances sequences, drops its replication\n" +
 			"slot and finishes. If rows differ, a table is out of sync, rows are rejected or the source is written to, the job\n" +
 			"keeps following changes, and the command says what to do and exits with 1. Ctrl-C ends only the command.",
 		Example: cutoverExamples,
@@ -40,10 +40,12 @@ func cutoverCommand(t *terminal, place *clusterTarget, output *string) *cobra.Co
 			if err != nil {
 				return err
 			}
+			r.ByDefault = !c.Flags().Changed("verify")
+			r.Verify = r.Verify && !r.ByDefault // the master decides
 			return r.run(c.Context(), t, client, args[0], *output)
 		},
 	}
-	c.Flags().BoolVar(&r.Verify, "verify", false, "compare all rows by key and value")
+	c.Flags().BoolVar(&r.Verify, "verify", true, "compare all rows by key and value; --verify=false only counts them")
 	c.Flags().BoolVar(&r.Strict, "strict", false, "stop the cutover if the report has a difference, such as a missing index")
 	c.Flags().BoolVarP(&r.yes, "yes", "y", false, "do not ask for confirmation")
 	c.Flags().BoolVarP(&r.verbose, "verbose", "v", false, "on a terminal, print the full report instead of the summary")

@@ -75,8 +75,8 @@ func printCompared(w io.Writer, r verify.Compared) error {
 	if len(r.Missing) > 0 {
 		fmt.Fprintf(w, "not compared, because the target does not have them: %s\n", printable(strings.Join(r.Missing, ", ")))
 	}
-	if len(r.Converted) > 0 {
-		fmt.Fprintf(w, "not compared, because the target converts them: %s\n", printable(strings.Join(r.Converted, ", ")))
+	for _, cause := range r.Omitted {
+		fmt.Fprintf(w, "not compared, because the source leaves it out: %s\n", printable(cause))
 	}
 	if len(r.Rounded) > 0 {
 		fmt.Fprintf(w, "compared only with the lower precision of the target: %s\n", printable(strings.Join(r.Rounded, ", ")))
@@ -185,7 +185,7 @@ func viewCompared(r verify.Compared) comparedView {
 		Inserts:     r.Missed,
 		Updates:     r.Changed,
 		Deletes:     r.Extra,
-		NotCompared: slices.Concat(r.Missing, r.Converted),
+		NotCompared: slices.Concat(r.Missing, r.Omitted),
 		Rows:        []differenceView{},
 	}
 	v.Rounded = r.Rounded

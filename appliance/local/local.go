@@ -219,7 +219,7 @@ func (l *State) SubmitIf(
 	if err = prepared.CheckStart(ctx); err != nil {
 		return nil, nil, nil, err
 	}
-	m.Plan, m.Verify = prepared.PlanStarted, prepared.VerifyCutover
+	m.Plan, m.Verify = prepared.PlanStarted, prepared.VerifyRunning
 	m.Guard = prepared.Guard
 	f, err := l.lock(j.ID)
 	if err != nil {

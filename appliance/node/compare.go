@@ -16,6 +16,7 @@ import (
 	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/verify"
+	"seikan/engine/plan"
 )
 
 const (
@@ -148,11 +149,13 @@ func (s *Server) compare(ctx context.Context, q api.CompareRequest) (*comparison
 		}
 		within, cancel := context.WithTimeout(running, limit)
 		defer cancel()
-		record, results := s.compared(within, subject, q, rate)
+		record, results, planned := s.compared(within, subject, q, rate)
 		message, detail := record.Event()
 		err := s.jobs.AddEvent(running, q.ID, state.ComparedKind, message, detail)
 		switch {
 		case err != nil, len(q.Keys) > 0:
+		case record.Error == "" && by.Client == savedjob.Scheduled && planned.Env.Streaming:
+			err = s.saveUnexplained(running, q.ID, began, record, planned)
 		case record.Error == "":
 			err = s.jobs.SaveTableChecks(running, q.ID, began, record.Differences())
 		case by.Client == savedjob.Scheduled: // nobody is watching
@@ -168,15 +171,24 @@ func (s *Server) compare(ctx context.Context, q api.CompareRequest) (*comparison
 	return c, nil
 }
 
-// compared compares source and target of a job.
-func (s *Server) compared(ctx context.Context, subject jobs.Subject, q api.CompareRequest, rate int) (verify.Record, []verify.Compared) {
+// saveUnexplained records a comparison that nobody watches. What the report of the run explains raises no alert.
+func (s *Server) saveUnexplained(ctx context.Context, jobID string, began time.Time, record verify.Record, p *plan.Plan) error {
+	stored, err := s.jobs.Report(ctx, jobID)
+	if err != nil && !errors.Is(err, state.ErrNoReport) {
+		return err
+	}
+	return s.jobs.SaveTableChecks(ctx, jobID, began, record.Unexplained(p, stored.Differences))
+}
+
+// compared compares source and target of a job. The plan is nil if the record has an error.
+func (s *Server) compared(ctx context.Context, subject jobs.Subject, q api.CompareRequest, rate int) (verify.Record, []verify.Compared, *plan.Plan) {
 	began := time.Now()
 	inspection, err := s.services.Jobs.Inspect(ctx, subject)
 	if errors.As(err, new(jobs.ElsewhereError)) {
 		err = fmt.Errorf("%w; run seikan verify with the job file on the node that has the data", err)
 	}
 	if err != nil {
-		return (*verify.Comparison)(nil).Record(began, q.Repair, advice.AboutSetup(err)), nil
+		return (*verify.Comparison)(nil).Record(began, q.Repair, advice.AboutSetup(err)), nil, nil
 	}
 	o := verify.Options{Keys: q.Keys, Limit: max(q.Limit, 1), Repair: true, Wait: q.Wait, RowsPerSecond: rate}
 	c, err := inspection.Compare(ctx, o)
@@ -188,9 +200,9 @@ func (s *Server) compared(ctx context.Context, subject jobs.Subject, q api.Compa
 	}
 	record := c.Record(began, q.Repair, err)
 	if err != nil {
-		return record, nil
+		return record, nil, nil
 	}
-	return record, c.Results()
+	return record, c.Results(), inspection.Plan
 }
 
 // compareScheduled makes a comparison for savedjob.Service.Verify.

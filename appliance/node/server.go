@@ -188,7 +188,7 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 		Blobs:         s.Blobs,
 		Owner:         s.Owner,
 		Plan:          s.services.Jobs.PlanStarted,
-		Verify:        s.services.Jobs.VerifyCutover,
+		Verify:        s.services.Jobs.VerifyRunning,
 		Dial:          s.peers.Dial,
 		DialLease:     s.peers.DialLease,
 		Alone:         s.isAlone,

@@ -14,6 +14,16 @@ import (
 type CutoverOptions struct {
 	Verify bool `json:"verify,omitempty"` // compare all rows by key and value, in addition to their number
 	Strict bool `json:"strict,omitempty"` // fail if the report has a difference, such as a definition that the target lacks
+	// ByDefault indicates that the user has not decided Verify. Targets that cannot be read are then only counted.
+	ByDefault bool `json:"by_default,omitempty"`
+}
+
+// repeats reports whether a request asks for the same cutover as an earlier one, which may have decided Verify since.
+func (o CutoverOptions) repeats(earlier CutoverOptions) bool {
+	if o.ByDefault {
+		o.Verify = earlier.Verify
+	}
+	return o == earlier
 }
 
 // CutoverStatus says whether a cutover has ended, and how.
@@ -164,7 +174,7 @@ func (j *Jobs) RequestCutover(ctx context.Context, jobID string, o CutoverOption
 		switch {
 		case err != nil:
 			return d, err
-		case last.Pending() && (last.CutoverOptions == o || last.Step == CutoverRelease):
+		case last.Pending() && (o.repeats(last.CutoverOptions) || last.Step == CutoverRelease):
 			return decision[Cutover]{result: last}, nil
 		case last.Pending():
 			return d, refused{ErrConflict, fmt.Sprintf("job %s is already being cut over, with other options", jobID)}

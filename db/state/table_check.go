@@ -52,6 +52,15 @@ func (j *Jobs) SaveTableChecks(ctx context.Context, jobID string, began time.Tim
 	})
 }
 
+// SaveEqualTable records that one table was found equal, if the job is the last run of a saved job.
+func (j *Jobs) SaveEqualTable(ctx context.Context, jobID string, began time.Time, table string) error {
+	return j.do(ctx, "record the comparison of job "+jobID, func() ([]db.Statement, error) {
+		return []db.Statement{db.S(`INSERT INTO table_check SELECT name, ?, ?, ?, '' FROM schedule WHERE job_id = ?
+			ON CONFLICT DO UPDATE SET checked_ms = excluded.checked_ms, equal_ms = excluded.equal_ms, difference = ''`,
+			table, ms(began), ms(began), jobID)}, nil
+	})
+}
+
 // Tables returns the tables of a job by name and pipeline. Only sources that can resync have any. A table in which a comparison
 // has found a difference is out of sync.
 func (j *Jobs) Tables(ctx context.Context, jobID string) ([]Table, error) {

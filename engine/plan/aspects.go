@@ -30,7 +30,7 @@ var (
 		change.Types:  {"format", "int_type_narrowing", "decimal_type_narrowing", "integer_time_unit", "server-time-zone"},
 		change.Cursor: {"incremental_column", "field"},
 		// The rows are the same with any value.
-		change.Nothing: {"compress_codec", "archive_compress_codec", "strictness", "schema_registry_subject"},
+		change.Nothing: {"compress_codec", "archive_compress_codec", "strictness", "schema_registry_subject", "report_omitted"},
 	})
 
 	sinkAspects = aspectsByKey(map[change.Aspect][]string{

@@ -28,6 +28,8 @@ type Plan struct {
 	OldestRelease string
 	// OldDefaults is plugin.Job.OldDefaults.
 	OldDefaults bool
+	// Unwatched indicates that the job does not look for drift, because an earlier release has begun it or may run it.
+	Unwatched bool
 
 	Env       Env
 	Pipelines []*Pipeline

@@ -104,6 +104,11 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 		j.Tables = paths
 		j.AllowsRejected = b.env.Dirty.MaxCount != 0 || b.env.Dirty.MaxRatio != 0
 		j.Captured = p.Source.ChangeSource != nil
+		// The sink of rejected rows has no source.
+		if p.Source.Source != nil {
+			traits := p.Source.Source.Traits()
+			j.Unordered, j.HasCascades = traits.Unordered, traits.HasCascades
+		}
 		j.History = histories.reach(inputs, t.Table(), len(tables) == 1)
 		j.Source, j.Origin = source, origin
 		j.Derivation = derivations.reaching(inputs, t.Table(), len(tables) == 1)

@@ -186,6 +186,7 @@ type ResolvedSink struct {
 	StagedCounter  StagedCounter
 	ReadableSink   ReadableSink
 	ZoneKeeper     ZoneKeeper
+	ConvertingSink ConvertingSink
 	RepairableSink RepairableSink
 }
 
@@ -223,6 +224,7 @@ func ResolveSink(s Sink) ResolvedSink {
 	out.StagedCounter, _ = s.(StagedCounter)
 	out.ReadableSink, _ = s.(ReadableSink)
 	out.ZoneKeeper, _ = s.(ZoneKeeper)
+	out.ConvertingSink, _ = s.(ConvertingSink)
 	out.RepairableSink, _ = s.(RepairableSink)
 	return out
 }

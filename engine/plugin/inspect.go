@@ -69,6 +69,8 @@ type Recognized struct {
 	Sheets    []string          // all of its sheets that are not hidden, in order
 	Hidden    []string          // its hidden sheets
 	Notes     []*advice.Message // what is in doubt, in whole sentences
+	// Omits lists what Options may leave out without the user having asked for it.
+	Omits []Omission
 	// Rivals are other values that guessed options may have. A copy prefers one with which its target was written.
 	Rivals []Rival
 }

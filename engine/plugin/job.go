@@ -51,6 +51,8 @@ type Job struct {
 	// OldDefaults indicates that the job continues what a release before 0.3.0 began to write: sinks keep their default
 	// keys and upserts.
 	OldDefaults bool
+	// Unwatched indicates that the job continues what a release before 0.5.0 began: it does not look for drift.
+	Unwatched bool
 	// OldestRelease is the release of the cluster's oldest node when the run was planned; "" without a cluster. See
 	// Has.
 	OldestRelease string
@@ -109,6 +111,8 @@ type Job struct {
 	Key Key
 	// Captured indicates that the source of a sink is a ChangeSource.
 	Captured bool
+	// Unordered and HasCascades indicate that the source of a sink has these traits.
+	Unordered, HasCascades bool
 	// Consumed indicates that the source of a sink has the trait Consumes, so the sink must not postpone rows beyond
 	// their checkpoint.
 	Consumed bool

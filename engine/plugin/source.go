@@ -81,6 +81,12 @@ type SourceTraits struct {
 	FindsTables bool
 	// Evolves indicates that its readers pass on changes of columns, and fail if transforms or sinks cannot follow them.
 	Evolves bool
+	// Unordered indicates that it delivers the changes of tables, but not in the order of their database, as topics do.
+	Unordered bool
+	// HasCascades indicates that an Unordered source is known to deliver the changes that foreign keys have caused in its database.
+	HasCascades bool
+	// IgnoresBulkChanges indicates that the job has asked to keep the rows that the source removes in bulk, as by TRUNCATE.
+	IgnoresBulkChanges bool
 	// Resyncs indicates that its enumerator is a ChangeEnumerator, and that its readers serve Task.Requests.
 	Resyncs   bool
 	NodeBound NodeAffinity

@@ -75,6 +75,9 @@ type Task struct {
 	// until a resync. Its effect outlasts a restart once it has returned. It may be nil.
 	// renew is for the result of a record.TableAction: the table may still be listed as out of sync, but no longer is for the source.
 	OutOfSync func(ctx context.Context, table, reason string, renew bool) error
+	// Suspect tells the engine that a change of a table has found no row in the target, so that it compares the table later. It does
+	// not block. It is nil unless the job is watched for drift.
+	Suspect func(table string)
 	// Conceal is nil unless the plugin sees values that a Masker hides. The engine then removes them from its rejected rows, errors,
 	// differences and log records. See Reason for an error that the plugin keeps.
 	Conceal func(error) error

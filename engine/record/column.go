@@ -31,6 +31,8 @@ type Meaning struct {
 	// LocalZone is the Zone that a TimestampTZ has without native types, when the source shows it as a Timestamp. A target
 	// that was filled that way keeps getting such local times. It is nil for other columns, and is not stored.
 	LocalZone *time.Location `json:"-"`
+	// Unit is set if the values are integers that count a duration.
+	Unit time.Duration `json:",omitempty"`
 	// Numeral is set if the values are the texts of numbers that may exceed a DECIMAL.
 	Numeral *Numeral `json:",omitempty"`
 }
@@ -84,6 +86,8 @@ type Native struct {
 	// Typed indicates that a column of SQLite has only values of its Type: it is the row ID, or an expression whose
 	// first rows had that type.
 	Typed bool `json:",omitempty"`
+	// OwnCollation indicates that a column of SQLite has a collation that only its application can compute.
+	OwnCollation bool `json:",omitempty"`
 }
 
 // Rewritten returns the column for values that a transform has changed or cast in place, which have no Meaning. With
@@ -104,6 +108,9 @@ func (m Meaning) Common(o Meaning) Meaning {
 		m.Content = ""
 	}
 	m.Objects = m.Objects && o.Objects
+	if m.Unit != o.Unit {
+		m.Unit = 0
+	}
 	if !sameZone(m.Zone, o.Zone) {
 		m.Zone = nil
 	} else if o.Zone == PlainUTC {

@@ -7,7 +7,7 @@ import (
 )
 
 func TestCommonKeepsEachFactOnlyIfBothHaveIt(t *testing.T) {
-	full := Meaning{Content: JSON, Objects: true, Zone: time.UTC, LocalZone: time.UTC, Numeral: &Numeral{Precision: 50}}
+	full := Meaning{Content: JSON, Objects: true, Zone: time.UTC, LocalZone: time.UTC, Unit: time.Second, Numeral: &Numeral{Precision: 50}}
 	for field, value := range reflect.ValueOf(full).Fields() {
 		if value.IsZero() {
 			t.Errorf("Common and this test must handle %s", field.Name)

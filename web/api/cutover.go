@@ -33,7 +33,7 @@ var (
 	CutOverJob = Operation{
 		Summary: "Begins a cutover: the job catches up, compares its targets with the source, " +
 			"adds their definitions and finishes. If a step fails, the job keeps following changes.",
-		Body:   state.CutoverOptions{},
+		Body:   CutoverOptions{},
 		Answer: state.Cutover{},
 		Do:     (*API).cutOverJob,
 	}
@@ -281,13 +281,21 @@ func (a *API) cutOverJob(c *Call) error {
 	if err != nil {
 		return err
 	}
-	var options state.CutoverOptions
-	if err := c.body(&options); err != nil {
+	var asked CutoverOptions
+	if err := c.body(&asked); err != nil {
 		return err
 	}
+	options := state.CutoverOptions{Verify: asked.Verify != nil && *asked.Verify, ByDefault: asked.Verify == nil, Strict: asked.Strict}
 	begun, err := control.Services().Jobs.CutOver(c.ctx(), c.Param("job"), options)
 	if err != nil {
 		return refused(err)
 	}
 	return c.answer(begun)
+}
+
+// CutoverOptions choose what a cutover checks.
+type CutoverOptions struct {
+	// Verify false only counts the rows. By default, all rows are compared by key and value if the targets can be read.
+	Verify *bool `json:"verify,omitempty"`
+	Strict bool  `json:"strict,omitempty"` // fail if the report has a difference, such as a definition that the target lacks
 }

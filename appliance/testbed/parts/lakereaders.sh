@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Readers of lake tables that share no code with ours: PyIceberg (REST and Hive catalogs), and DuckDB with its iceberg extension.
-# A tool, no server.
+# Also the writers of sample files. A tool, no server.
 #   lakereaders.sh python ARGS...    a Python that has them
 #   lakereaders.sh duckdb 'SQL'      the last statement's rows, tab-separated:  FROM iceberg_scan('/path/to/N.metadata.json')
 # The extensions come in wheels that DuckDB's makers do not publish; DuckDB checks its makers' signature when it loads them.
@@ -10,7 +10,8 @@ part_init 0
 export AWS_EC2_METADATA_DISABLED=true
 
 part_install() {
-  _locked lakereaders part_venv lakereaders 'pyiceberg[pyarrow,hive,pyiceberg-core]==0.12.0' duckdb==1.5.5 duckdb-extension-{iceberg,avro,httpfs}==1.5.5
+  _locked lakereaders part_venv lakereaders 'pyiceberg[pyarrow,hive,pyiceberg-core]==0.12.0' duckdb==1.5.5 duckdb-extension-{iceberg,avro,httpfs}==1.5.5 \
+    pandas==3.1.2 fastparquet==2026.11.0 fastavro==1.15.0 openpyxl==3.1.5 deltalake==1.7.0
 }
 case ${1:-install} in
 python) part_install >&2; shift; exec "$VENV/bin/python" "$@" ;;

@@ -270,7 +270,7 @@ func (p paging) doubt(last facts) (w weight, reason string, remedy *advice.Messa
 	case last.link != "" && p.kind != byLink:
 		return probable, "the last response links to another page",
 			advice.New("%s; %s", advice.Set("pageing.page_type", "Link"), otherNext)
-	case last.next != "" && last.rows > 0 && (p.path == nil || last.noCursor):
+	case last.next != "" && last.rows > 0 && (p.cursorPlace() == "" || last.noCursor):
 		return probable, "the last response has the field " + last.nextField,
 			advice.New("%s; %s", advice.New("set pageing with page_type = Link or Cursor, and with that field as cursor_response_field").
 				For(advice.Copy, "use --set pageing.page_type=Link or Cursor, and --set pageing.cursor_response_field=FIELD"), otherNext)
@@ -282,7 +282,7 @@ func (p paging) doubt(last facts) (w weight, reason string, remedy *advice.Messa
 		return possible, "the first page is smaller than pageing.batch_size",
 			advice.New("remove that option to read until a page is empty")
 	case isFirst && last.noCursor:
-		return possible, "the first response has no " + p.path.String(), none
+		return possible, "the first response has no " + p.cursorPlace(), none
 	}
 	return possible, "", none
 }

@@ -64,7 +64,7 @@ var readOptions = slices.Concat([]option.Option{
 			{Key: "total_page_size", Type: option.Long, Default: int64(0), Doc: "Number of the last page; 0 if unknown."},
 			{Key: "batch_size", Type: option.Int, Doc: "A page with fewer rows is the last one, unless it announces more. Default: read until a page is empty."},
 			{Key: "cursor_field", Default: "cursor", Doc: "Name of the cursor in the request."},
-			{Key: "cursor_response_field", Doc: "JSONPath of the next cursor or URL in a response. Without it, Link uses the Link header."},
+			{Key: "cursor_response_field", Doc: "Where a response has the next cursor or URL: a JSONPath or `header:NAME`. Without it, Link uses the Link header."},
 			{Key: "use_placeholder_replacement", Type: option.Bool, NoEffect: "placeholders are always replaced."},
 		}},
 	{Key: "total_field", Since: "0.3.0", Group: option.Reading,

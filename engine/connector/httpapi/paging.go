@@ -32,8 +32,9 @@ type paging struct {
 	last               int64
 	size               int
 	path               *jsonpath.Path
-	obeys              bool // announcements may lengthen and shorten a read
-	polls              bool // the job is a streaming one
+	header             string // has the cursor in place of path
+	obeys              bool   // announcements may lengthen and shorten a read
+	polls              bool   // the job is a streaming one
 }
 
 func newPaging(opts *option.Values) (p paging, err error) {
@@ -46,6 +47,10 @@ func newPaging(opts *option.Values) (p paging, err error) {
 		p.field = opts.String("cursor_field")
 		fallthrough
 	case byLink:
+		if header, isHeader := strings.CutPrefix(opts.String("cursor_response_field"), "header:"); isHeader {
+			p.header = strings.TrimSpace(header)
+			return p, nil
+		}
 		p.path, err = parsePath(opts, "cursor_response_field", opts.String("cursor_response_field"))
 		return p, err
 	case byNumber:
@@ -85,9 +90,23 @@ func (p paging) remedy() *advice.Message {
 	return advice.New("check the fields and the first page in pageing, or run the job again if the API has failed")
 }
 
+// cursorPlace returns cursor_response_field, or "" if there is none.
+func (p paging) cursorPlace() string {
+	switch {
+	case p.header != "":
+		return "header:" + p.header
+	case p.path != nil:
+		return p.path.String()
+	}
+	return ""
+}
+
 // locate sets the facts that say where the page after a response is. origin is that of the job's URL.
 func (p paging) locate(f *facts, response endpoint.Response, origin *url.URL) (err error) {
 	switch {
+	case p.header != "":
+		f.follows = response.Header.Get(p.header)
+		f.noCursor = response.Header.Values(p.header) == nil
 	case p.path != nil && len(response.Body) > 0:
 		_, missing := p.path.Find(response.Body)
 		f.noCursor = errors.Is(missing, jsonpath.ErrMissing)
@@ -106,7 +125,7 @@ func (p paging) locate(f *facts, response endpoint.Response, origin *url.URL) (e
 		u.User = nil
 		f.follows = u.String()
 	}
-	if u, err := response.URL.Parse(f.next); err == nil && p.path == nil && isLink(f.next) && endpoint.SameOrigin(u, origin) {
+	if u, err := response.URL.Parse(f.next); err == nil && p.cursorPlace() == "" && isLink(f.next) && endpoint.SameOrigin(u, origin) {
 		u.User = nil
 		f.found = u.String()
 	}

@@ -13,6 +13,7 @@ import (
 type partitioner struct {
 	fixed    int32    // -1: not fixed
 	assigned [][]byte // messages that contain text i go to partition i, and others to those after
+	topics   *topics  // is told the number of partitions; may be nil
 }
 
 func partitionerOf(opts *option.Values) (partitioner, error) {
@@ -29,16 +30,24 @@ func partitionerOf(opts *option.Values) (partitioner, error) {
 	return p, nil
 }
 
+// telling returns the partitioner of a client that writes to some topics.
+func (p partitioner) telling(t *topics) partitioner {
+	p.topics = t
+	return p
+}
+
 var byKey = kgo.StickyKeyPartitioner(nil)
 
 // ForTopic implements kgo.Partitioner.
 func (p partitioner) ForTopic(topic string) kgo.TopicPartitioner {
-	return &topicPartitioner{TopicPartitioner: byKey.ForTopic(topic), assigned: p.assigned}
+	return &topicPartitioner{TopicPartitioner: byKey.ForTopic(topic), assigned: p.assigned, topics: p.topics}
 }
 
 type topicPartitioner struct {
 	kgo.TopicPartitioner
 	assigned [][]byte
+	topics   *topics
+	last     int // number of partitions
 }
 
 // RequiresConsistency implements kgo.TopicPartitioner.
@@ -53,6 +62,10 @@ func (p *topicPartitioner) OnNewBatch() {
 
 // Partition implements kgo.TopicPartitioner.
 func (p *topicPartitioner) Partition(r *kgo.Record, n int) int {
+	if n > p.last && p.topics != nil {
+		p.last = n
+		p.topics.inUse.Store(r.Topic, n)
+	}
 	if r.Partition >= 0 {
 		return int(r.Partition)
 	}

@@ -29,6 +29,7 @@ func (r *reader) decode(ctx context.Context, a *progress, records []*kgo.Record)
 	}
 	r.task.ReportFor(a.table.schema.Table(), rows.Differences...)
 	r.reportOmissions(a)
+	r.reportMovedKeys(a)
 	for _, bad := range rows.Rejected {
 		if err := r.reject(ctx, a, &r.messages[bad.Index], bad.Err); err != nil {
 			if rows.Data != nil {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/format/changelog"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -41,6 +42,7 @@ type sink struct {
 	partitioner partitioner
 	kinds       bool // the messages say what happened to a row
 	tombstones  bool // deleted rows are messages without a value
+	ordersByKey bool // the partition of each change follows from its key
 	keyless     bool // nothing keeps the changes of a row in one partition
 	topics      *topics
 	// changed returns the sink for the table with other columns.
@@ -78,6 +80,11 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 		}
 	}
 	s.keyless = needsKey && !defaultKey
+	isPlaced := opts.Given("partition") || s.columns.partition >= 0
+	s.ordersByKey = job.Captured && len(s.columns.keys) > 0 && s.topic != "" && !isPlaced
+	if err := checkSharedTopic(job, opts, table, s.topic); err != nil {
+		return nil, err
+	}
 	if s.tombstones && len(s.columns.keys) == 0 && s.columns.key < 0 {
 		return nil, opts.Problem("tombstones", "", "needs partition_key_fields or message_columns.key, because a tombstone deletes a key")
 	}
@@ -118,8 +125,24 @@ func (c *columns) topicOf(table *record.Schema, opts *option.Values) (string, er
 	if c.topic >= 0 {
 		return "", nil
 	}
+	if name := table.Path.Table; name != "" {
+		topic = strings.Replace(topic, name, changelog.InTopic(name), 1)
+	}
 	if err := checkTopicName(topic); err != nil {
 		return "", opts.Problem("topic", "", "%v", err)
 	}
 	return topic, nil
+}
+
+// checkSharedTopic fails if another table has the same name once the characters that a topic cannot have are replaced.
+func checkSharedTopic(job plugin.Job, opts *option.Values, table *record.Schema, topic string) error {
+	if topic == "" || topic == opts.String("topic") {
+		return nil
+	}
+	for _, other := range job.Tables {
+		if other != table.Table() && changelog.InTopic(other) == changelog.InTopic(table.Table()) {
+			return opts.Problem("topic", "rename or exclude one of them", "tables %s and %s would share the topic %s", table.Table(), other, topic)
+		}
+	}
+	return nil
 }

@@ -39,6 +39,7 @@ type topics struct {
 	c      *connection
 	create newTopic
 	known  sync.Map
+	inUse  sync.Map     // the number of partitions by which the client has last placed a key, by topic
 	window atomic.Int64 // in bytes, see pacer; 0 while no topic needs one
 }
 

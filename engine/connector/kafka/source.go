@@ -111,7 +111,9 @@ func (s *source) Tables() []*record.Schema {
 
 // Traits implements plugin.Source. An enumerator that starts again may find other offsets to start and end at.
 func (s *source) Traits() plugin.SourceTraits {
-	return plugin.SourceTraits{Unbounded: s.streaming, Replayable: true, Stored: true, Concurrent: true, Varies: true}
+	return plugin.SourceTraits{Unbounded: s.streaming, Replayable: true, Stored: true, Concurrent: true, Varies: true,
+		Unordered:   slices.ContainsFunc(s.tables, func(t *table) bool { return t.placements != nil }),
+		HasCascades: slices.ContainsFunc(s.tables, func(t *table) bool { return t.hasSchemas })}
 }
 
 // Locate implements plugin.Locator. The offset is exact if no message before the row has been compacted away.

@@ -33,7 +33,9 @@ type table struct {
 	columns recordColumns
 	schema  *record.Schema
 
+	placements *placements // nil unless the messages are changes
 	omissions  []omission
+	hasSchemas bool // see namesSchema
 	skipErrors bool // format_error_handle_way
 	unnamed    bool // the job file gives no name, so the table is named after its topics
 
@@ -114,6 +116,9 @@ func (t *table) setColumns(ctx context.Context, run plugin.Job, opts *option.Val
 		return err
 	}
 	t.omissions = omissionsOf(run, opts, format, t)
+	if slices.Contains(changeFormats, format.Name()) {
+		t.placements = &placements{}
+	}
 	t.unnamed = t.schema.Table() == ""
 	if t.unnamed {
 		t.schema = t.schema.Named(record.TablePath{Table: opts.String("topic")})

@@ -2,13 +2,16 @@ package kafka
 
 import (
 	"context"
+	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
+	"seikan/engine/format/changelog"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -44,7 +47,9 @@ func (t *table) perTopic(ctx context.Context, job plugin.Job, admin *kadm.Client
 	var unknown []string
 	for _, topic := range t.withSaved(found.Names(), saved) {
 		path := record.TablePath{Table: tableOfTopic(topic, opts.String(topicPrefix))}
+		path.Table = publishedName(path.Table, topic, saved, samples[topic])
 		own := &table{topics: []string{topic}, start: t.start, skipErrors: t.skipErrors}
+		own.hasSchemas = slices.ContainsFunc(samples[topic], namesSchema)
 		columns := declared
 		if infers {
 			columns = saved[path.String()][topic].Columns // the target was prepared for these
@@ -166,3 +171,31 @@ func (e *enumerator) reportUnread(ctx context.Context, selection *table) error {
 	}
 	return err
 }
+
+// ownSource matches the table in the events that a Kafka sink writes. Debezium's own have more fields.
+var ownSource = lazyregexp.New(`"source":\{"db":"[^"]*","schema":"[^"]*","table":("[^".]*")\}`)
+
+// publishedName returns the name of a table that a Kafka sink has had to respell for its topic, or else the respelled one.
+func publishedName(respelled, topic string, saved enumeratorState, sample []plugin.Message) string {
+	if _, isSaved := saved[respelled][topic]; isSaved || !strings.Contains(respelled, "_") {
+		return respelled
+	}
+	for name, topics := range saved {
+		if _, isSaved := topics[topic]; isSaved && changelog.InTopic(name) == respelled {
+			return name
+		}
+	}
+	for _, m := range sample {
+		var name string
+		match := ownSource.FindStringSubmatch(string(m.Value))
+		if match != nil && json.Unmarshal([]byte(match[1]), &name) == nil && changelog.InTopic(name) == respelled {
+			return name
+		}
+	}
+	return respelled
+}
+
+var schemaInSource = lazyregexp.New(`"source":\{[^{}]*"schema":"[^"]`)
+
+// namesSchema reports whether a change comes from a database with schemas. These log the rows that a cascade changes, and MySQL does not.
+func namesSchema(m plugin.Message) bool { return schemaInSource.Match(m.Value) }

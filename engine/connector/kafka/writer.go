@@ -38,7 +38,7 @@ func (s *sink) plainWriter(ctx context.Context, task plugin.Task, more ...kgo.Op
 	}
 	w := &writer{encoding: e, connection: s.c, pacer: newPacer(s.topics), closed: make(chan struct{})}
 	w.client, err = s.c.open(ctx, append(more, kgo.MaxBufferedBytes(bufferedBytes), kgo.MaxBufferedRecords(1<<20), kgo.UnknownTopicRetries(20),
-		kgo.RecordPartitioner(s.partitioner), kgo.ProducerBatchMaxBytesFn(s.topics.batchBytes), kgo.WithHooks(w.pacer))...)
+		kgo.RecordPartitioner(s.partitioner.telling(s.topics)), kgo.ProducerBatchMaxBytesFn(s.topics.batchBytes), kgo.WithHooks(w.pacer))...)
 	if err != nil {
 		return nil, err
 	}

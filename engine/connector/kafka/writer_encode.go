@@ -22,15 +22,16 @@ import (
 
 // encoding makes messages of rows.
 type encoding struct {
-	s              *sink
-	task           plugin.Task
-	client         *kgo.Client // for topics
-	value, key     plugin.MessageEncoder
-	messages, keys []plugin.Message
-	to             string // the topic of the last message
-	toTopic        topic
-	folded         int64                              // messages of the current batch that were moved to another partition
-	headers        []func(dst []byte, row int) []byte // print the headerFields of the current batch
+	s                 *sink
+	task              plugin.Task
+	client            *kgo.Client // for topics
+	value, key        plugin.MessageEncoder
+	messages, keys    []plugin.Message
+	to                string // the topic of the last message
+	toTopic           topic
+	checkedPartitions int                                // see reportMovingKeys
+	folded            int64                              // messages of the current batch that were moved to another partition
+	headers           []func(dst []byte, row int) []byte // print the headerFields of the current batch
 }
 
 func (s *sink) encoding(task plugin.Task) (e encoding, err error) {
@@ -90,7 +91,10 @@ func (e *encoding) encode(ctx context.Context, b *record.Batch) ([]kgo.Record, e
 	}
 	e.reportScatteredChanges(b)
 	e.reportFolded()
-	return records[:n], nil
+	if n == 0 {
+		return nil, nil
+	}
+	return records[:n], e.reportMovingKeys(ctx)
 }
 
 // reject reports a row that cannot be written. Other errors are returned.

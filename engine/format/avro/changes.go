@@ -1,10 +1,13 @@
 package avro
 
 import (
+	"bytes"
+	"encoding/binary"
 	"slices"
 
 	arrays "github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/format/changelog"
 	"seikan/engine/format/typed"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
@@ -63,7 +66,11 @@ func (c *changes) Reader(fields []int, into []arrays.Builder) (typed.Reader, err
 				has[at], err = f.node.present(&m)
 				if has[at] && err == nil {
 					rows++
+					image := m.rest
 					err = row(&m)
+					if err == nil && f.name == "after" {
+						err = c.checkAvailable(image[:len(image)-len(m.rest)], fields)
+					}
 				}
 			case f.name == "op":
 				var text []byte
@@ -90,6 +97,37 @@ func (c *changes) Reader(fields []int, into []arrays.Builder) (typed.Reader, err
 		}
 		return kinds, nil
 	}, nil
+}
+
+// unavailableNumbers is Debezium's placeholder in an array of integers.
+var unavailableNumbers = func() (encoded []byte) {
+	for _, c := range changelog.Placeholder {
+		encoded = binary.AppendVarint(encoded, int64(c))
+	}
+	return encoded
+}()
+
+func hasPlaceholder(data []byte) bool {
+	return changelog.HasPlaceholder(data) || bytes.Contains(data, unavailableNumbers)
+}
+
+// checkAvailable fails if one of some fields of a valid row has Debezium's placeholder for an unchanged value.
+func (c *changes) checkAvailable(row []byte, fields []int) error {
+	if !hasPlaceholder(row) {
+		return nil
+	}
+	var m message
+	m.reset(row)
+	for i, f := range c.value.fields {
+		value := m.rest
+		if err := f.node.skip(&m); err != nil {
+			return err
+		}
+		if slices.Contains(fields, i) && hasPlaceholder(value[:len(value)-len(m.rest)]) {
+			return changelog.UnavailableError(f.name)
+		}
+	}
+	return nil
 }
 
 var unknown = []record.RowKind{record.Insert, record.Insert}

@@ -131,4 +131,4 @@ func (e *fileEncoder) Flush() error {
 // Close implements plugin.FileEncoder.
 func (e *fileEncoder) Close() error { return e.Flush() }
 
-var keepFractions = advice.Define("%s or parquet", advice.Set("file_format_type", "json"))
+var keepFractions = advice.Define("%s", delimited.WriteTyped)

@@ -5,6 +5,7 @@ import (
 
 	arrays "github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/format/changelog"
 	"seikan/engine/format/typed"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
@@ -24,6 +25,10 @@ func fieldsOf(n *node) []typed.Field {
 	for i, f := range n.fields {
 		out[i] = typed.Field{Name: f.name, Aliases: f.aliases, Type: f.node.arrowType(), Comment: f.doc, NotNull: !f.node.nullable()}
 		out[i].Content = f.node.textContent()
+		if value := f.node.withoutNull(); value != nil {
+			out[i].Unit = changelog.DurationUnit(value.connect)
+		}
+		out[i].Mark = f.node.unapplied(false)
 		out[i].Instants = f.node.has(isInstant) && !f.node.has(isLocalTime)
 		if f.preset != nil {
 			out[i].Default = fmt.Append(nil, f.preset)

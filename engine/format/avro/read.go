@@ -181,7 +181,7 @@ func (n *node) text(b *arrays.StringBuilder) read {
 		case bytesKind, fixedKind, enumKind:
 			text, err = value.appendText(text[:0], m)
 		default:
-			text, err = value.appendJSON(text[:0], m)
+			text, err = n.appendBranch(text[:0], m, value)
 		}
 		b.BinaryBuilder.Append(text)
 		return err

@@ -34,6 +34,7 @@ type node struct {
 	logical string // logical type, or the semantic type that Kafka Connect and Debezium name; "" for none
 	size    int    // bytes of a fixed
 	connect string // the name of the type in Kafka Connect, or ""
+	mark    string // see markOf
 	texts   record.Content
 	fields  []field
 	inner   *node   // elements of an array, values of a map
@@ -78,6 +79,7 @@ func parseSchema(text string, references ...string) (*node, error) {
 func build(s *avro.SchemaNode, named map[string]*node, space string) *node {
 	n := &node{name: s.Type, logical: logicalOf(s), precision: s.Precision, scale: s.Scale, size: s.Size, symbols: s.Symbols}
 	n.texts = contentOf(s)
+	n.mark = markOf(s)
 	n.connect, _ = s.Props["connect.name"].(string)
 	switch s.Type {
 	case "null":

@@ -92,13 +92,21 @@ func (n *node) appendJSON(dst []byte, m *message) ([]byte, error) {
 		if err != nil {
 			return dst, err
 		}
-		return n.members[i].appendJSON(dst, m)
+		return n.appendBranch(dst, m, n.members[i])
 	case arrayKind, mappingKind:
 		return n.appendElements(dst, m)
 	case recordKind:
-		return n.appendObject(dst, m)
+		return n.appendObject(dst, m, false)
 	}
 	return n.appendQuoted(dst, m)
+}
+
+// appendBranch appends the value of a union as JSON.
+func (n *node) appendBranch(dst []byte, m *message, branch *node) ([]byte, error) {
+	if branch.kind == recordKind {
+		return branch.appendObject(dst, m, n.namesBranches())
+	}
+	return branch.appendJSON(dst, m)
 }
 
 // appendNumber appends a number; those that JSON has none for are texts.
@@ -132,15 +140,18 @@ func (n *node) appendElements(dst []byte, m *message) ([]byte, error) {
 	return append(dst, brackets[1]), err
 }
 
-func (n *node) appendObject(dst []byte, m *message) ([]byte, error) {
+func (n *node) appendObject(dst []byte, m *message, named bool) ([]byte, error) {
 	m.depth++
 	if m.depth > maxDepth {
 		return dst, errDeep
 	}
 	defer func() { m.depth-- }()
 	dst = append(dst, '{')
+	if named {
+		dst = textvalue.AppendJSONString(append(dst, `"`+branchMember+`":`...), n.name)
+	}
 	for i, f := range n.fields {
-		if i > 0 {
+		if i > 0 || named {
 			dst = append(dst, ',')
 		}
 		dst = append(textvalue.AppendJSONString(dst, f.name), ':')

@@ -2,9 +2,12 @@ package changelog
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strconv"
+	"time"
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
@@ -79,6 +82,34 @@ func (t *connectType) content() record.Content {
 		return logicalContents[t.Name]
 	}
 	return ""
+}
+
+// DurationUnit returns the unit of one of Debezium's logical types, or 0 if it is no duration.
+func DurationUnit(logical string) time.Duration {
+	switch logical {
+	case "io.debezium.time.MicroDuration":
+		return time.Microsecond
+	case "io.debezium.time.NanoDuration":
+		return time.Nanosecond
+	}
+	return 0
+}
+
+// mark returns the logical type of numbers or bytes that are read as they are stored, or "". See fit.Unapplied.
+func (t *connectType) mark() string {
+	if t == nil {
+		return ""
+	}
+	_, isApplied := logicalForms[t.Name]
+	isPlain := t.Name == "org.apache.kafka.connect.data.Decimal" || t.Name == "io.debezium.time.Year"
+	if _, isPrimitive := primitives[t.Type]; isPrimitive && t.Type != "string" && !isApplied && !isPlain {
+		return fmt.Sprintf("%.60s", t.Name)
+	}
+	found := cmp.Or(t.Items.mark(), t.Keys.mark(), t.Values.mark())
+	for i := range t.Fields {
+		found = cmp.Or(found, t.Fields[i].mark())
+	}
+	return found
 }
 
 // hasLocalTimes reports whether the type or one of its parts is one of Debezium's timestamps without a time zone.

@@ -6,6 +6,7 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -44,6 +45,8 @@ func (p *debeziumParser) reportColumns(m *plugin.Message, row *connectType, v *v
 		case err == nil && mayRound(t, v.columns[i].Type):
 			d.Code = report.SchemaDiffers
 			d.Cause = "messages give a column another type than the job found when it started"
+		case f.mark() != "":
+			d = fit.Unapplied(f.Field, f.mark())
 		default:
 			continue
 		}

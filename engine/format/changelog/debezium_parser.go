@@ -57,7 +57,7 @@ func (p *debeziumParser) parse(m *plugin.Message, out *changes) error {
 	if err := e.documents(); err != nil {
 		return err
 	}
-	if isUnavailable(payload) {
+	if HasPlaceholder(payload) {
 		if e.before, e.after, err = restore(e.before, e.after, out.values); err != nil {
 			return err
 		}
@@ -125,7 +125,7 @@ func (p *debeziumParser) flat(row []byte, e *debeziumEvent, out *changes) error 
 	case "t":
 		return errTruncate
 	}
-	if isUnavailable(row) {
+	if HasPlaceholder(row) {
 		var err error
 		if _, row, err = restore(nil, row, out.values); err != nil {
 			return err

@@ -21,7 +21,7 @@ func schemaOf(row, key *connectType, zone *time.Location) (*record.Schema, error
 		if err != nil {
 			return nil, err
 		}
-		meaning := record.Meaning{Content: f.content()}
+		meaning := record.Meaning{Content: f.content(), Unit: DurationUnit(f.Name)}
 		if t.Contains(record.Timestamp) && !f.hasLocalTimes() {
 			meaning.Zone = zone
 		}

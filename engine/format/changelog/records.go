@@ -142,6 +142,9 @@ func (a valueAppender) appendOrNull(dst []byte, column arrow.Array, row int) []b
 // notInTopic matches what Debezium replaces in the names of topics.
 var notInTopic = lazyregexp.New(`[^a-zA-Z0-9._-]`)
 
+// InTopic returns a name as Debezium spells it in the name of a topic.
+func InTopic(name string) string { return notInTopic.ReplaceAllString(name, "_") }
+
 func (r *Records) table(s *record.Schema) *recordTable {
 	if t := r.tables[s.Table()]; t != nil && t.schema == s {
 		return t
@@ -152,7 +155,7 @@ func (r *Records) table(s *record.Schema) *recordTable {
 		namespace = s.Path.Schema
 		source = source + `,"schema":` + quoted(s.Path.Schema)
 	}
-	t := &recordTable{schema: s, topic: notInTopic.ReplaceAllString(r.Prefix+"."+namespace+"."+s.Path.Table, "_"), source: source + `,"table":` + quoted(s.Path.Table) + `,"ts_ms":`}
+	t := &recordTable{schema: s, topic: InTopic(r.Prefix + "." + namespace + "." + s.Path.Table), source: source + `,"table":` + quoted(s.Path.Table) + `,"ts_ms":`}
 	var fields, keyFields []connectType
 	for i, c := range s.Columns {
 		typ, appender := r.encoding(c.Type, c.Source)

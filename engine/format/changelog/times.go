@@ -2,6 +2,7 @@ package changelog
 
 import (
 	"bytes"
+	"slices"
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
@@ -50,12 +51,15 @@ const (
 	lastDay  = 253402214400 // 9999-12-31
 )
 
+// earliestDay is the first day that PostgreSQL has, in 4714 BC.
+const earliestDay = -210866803200
+
 // appendTime appends a date or time that is a number.
 func (f form) appendTime(dst []byte, n int64, t record.Type) ([]byte, error) {
 	switch f.kind {
 	case days:
-		if n < firstDay/day || n > lastDay/day {
-			return dst, advice.Errorf("%d days since 1970 are outside the years 1 to 9999", advice.Value(n))
+		if n < earliestDay/day || n > lastDay/day {
+			return dst, advice.Errorf("%d days since 1970 are outside the years 4713 BC to 9999", advice.Value(n))
 		}
 		return appendInstant(dst, textvalue.Instant{Seconds: n * day}, record.Date, t.Kind), nil
 	case clock:
@@ -70,8 +74,8 @@ func (f form) appendTime(dst []byte, n int64, t record.Type) ([]byte, error) {
 			at.Seconds--
 			rest += f.perSecond
 		}
-		if at.Seconds < firstDay || at.Seconds >= lastDay+day {
-			return dst, advice.Errorf("%d seconds since 1970 are outside the years 1 to 9999", advice.Value(at.Seconds))
+		if at.Seconds < earliestDay || at.Seconds >= lastDay+day {
+			return dst, advice.Errorf("%d seconds since 1970 are outside the years 4713 BC to 9999", advice.Value(at.Seconds))
 		}
 		at.Nanos = int32(rest * (nanos / f.perSecond))
 		return appendInstant(dst, at, record.Timestamp, t.Kind), nil
@@ -82,6 +86,7 @@ func (f form) appendTime(dst []byte, n int64, t record.Type) ([]byte, error) {
 // appendInstant appends a value of type from as text for a column of type to.
 func appendInstant(dst []byte, at textvalue.Instant, from, to record.Kind) []byte {
 	dst = append(dst, '"')
+	start := len(dst)
 	switch {
 	case to == record.Date, to == record.String && from == record.Date:
 		seconds := at.Seconds
@@ -97,7 +102,16 @@ func appendInstant(dst []byte, at textvalue.Instant, from, to record.Kind) []byt
 			dst = append(dst, 'Z')
 		}
 	}
+	if dst[start] == '-' {
+		dst = append(dst[:start], withExpandedYear(dst[start:])...)
+	}
 	return append(dst, '"')
+}
+
+// withExpandedYear returns a copy of a text that begins with a negative year, in which that has the six digits that the format json reads.
+func withExpandedYear(text []byte) []byte {
+	digits := bytes.IndexByte(text[1:], '-')
+	return slices.Concat([]byte("-000000")[:1+min(max(0, 6-digits), 6)], text[1:])
 }
 
 // zeroDate starts dates of MySQL that were never set.
@@ -107,6 +121,10 @@ var zeroDate = []byte("0000-00-00")
 // 0000-00-00 of MySQL is null.
 func appendZoned(dst, raw []byte, t record.Type) []byte {
 	s := raw[1 : len(raw)-1]
+	if len(s) > len("-1-01-01") && s[0] == '-' && t.Kind != record.Time {
+		s = withExpandedYear(s)
+		raw = slices.Concat(raw[:1], s, raw[:1])
+	}
 	switch {
 	case bytes.HasPrefix(s, zeroDate):
 		return append(dst, "null"...)

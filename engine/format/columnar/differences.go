@@ -1,11 +1,14 @@
 package columnar
 
 import (
+	"slices"
 	"strings"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -14,7 +17,20 @@ import (
 func (r *Reading) compare(task plugin.Task, table string, f *input, columns []Column, schema *record.Schema) {
 	var found delimited.Findings
 	defer found.Flush(task, table, &r.warned)
+	if marked, ok := f.File.(Marked); ok && !r.Projection.declares() {
+		for i, c := range columns {
+			name := schema.Columns[i].Name
+			if c.Index >= 0 && marked.Mark(c.Index) != "" && !slices.Contains(task.Pushdown[table].Omitted, name) {
+				found.Differ(fit.Unapplied(name, marked.Mark(c.Index)))
+			}
+		}
+	}
 	if r.Projection.names() == nil {
+		if indexed, ok := f.File.(Indexed); ok && indexed.RangeIndex() != "" {
+			found.Differ(report.Difference{Code: report.ColumnOmitted, Column: indexed.RangeIndex(), Example: f.file.Name(),
+				Cause:  "pandas has stored its index as a range in the footer, and not as a column",
+				Remedy: "write the file with to_parquet(index=True)"})
+		}
 		for _, name := range unread(f, schema) {
 			found.Differ(report.Difference{Code: report.ColumnOmitted, Column: name, Example: f.file.Name(),
 				Cause:  "a file has columns that are not read, because other files lack them",
@@ -34,8 +50,22 @@ func (r *Reading) compare(task plugin.Task, table string, f *input, columns []Co
 	}
 }
 
-// reportCalendar reports that the rows which were read from a file may have shifted dates.
-func (f *input) reportCalendar(task plugin.Task, table string) {
+var readNanoseconds = advice.Define("%s", advice.New(`declare the column as "timestamp(9)" in schema`).
+	For(advice.Copy, "use --type 'COLUMN=timestamp(9)'"))
+
+// reportTimes reports what the dates and times that were read from a file have lost.
+func (f *input) reportTimes(task plugin.Task, table string) {
+	if t, ok := f.File.(Truncator); ok && t.Truncated() {
+		task.ReportFor(table, report.Difference{Code: report.ValuesRounded, Example: f.file.Name(),
+			Cause:  "timestamps have nanoseconds, and are read in microseconds",
+			Remedy: readNanoseconds})
+	}
+	if z, ok := f.File.(Zoned); ok && z.ShiftedFrom() != "" {
+		d := report.Difference{Code: report.TimesShifted, Example: f.file.Name(),
+			Remedy: "read a table of Hive with the Hive source; in Spark, write the file with the rebase mode CORRECTED"}
+		task.ReportFor(table, d.Because("Hive or Spark has converted timestamps by its rules for the time zone %s, which is not reverted",
+			advice.Plain(z.ShiftedFrom())))
+	}
 	if g, ok := f.File.(CalendarGuesser); ok && g.GuessedCalendar() {
 		task.ReportFor(table, report.Difference{Code: report.TimesShifted, Example: f.file.Name(),
 			Cause: "a file has dates before 1582-10-15 and does not state its calendar; they are read as Julian dates, " +

@@ -7,6 +7,7 @@ package columnar
 
 import (
 	"context"
+	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
@@ -65,6 +66,30 @@ type Truncator interface {
 type CalendarGuesser interface {
 	// GuessedCalendar reports whether such a day has been read in an assumed calendar.
 	GuessedCalendar() bool
+}
+
+// Marked is a File that says more about its values than their types do.
+type Marked interface {
+	// Mark names what the file declares for a column, or a part of it, and the reader does not apply. It is "" for most columns.
+	Mark(column int) string
+}
+
+// Timed is a File that declares columns of integers as durations.
+type Timed interface {
+	// Unit returns record.Meaning.Unit.
+	Unit(column int) time.Duration
+}
+
+// Indexed is a File whose footer may describe a column that the file does not store.
+type Indexed interface {
+	// RangeIndex returns the name of that column, or "".
+	RangeIndex() string
+}
+
+// Zoned is a File whose writer may have converted timestamps by the rules of a time zone.
+type Zoned interface {
+	// ShiftedFrom returns that zone if a timestamp that was read so far depends on it, and otherwise "".
+	ShiftedFrom() string
 }
 
 // Block describes a block of a file.

@@ -129,7 +129,7 @@ func (r *reader) next(ctx context.Context) (*record.Batch, error) {
 		return nil, err
 	}
 	defer release(arrays)
-	r.in.reportCalendar(r.out.task, r.out.schema.Table())
+	r.in.reportTimes(r.out.task, r.out.schema.Table())
 	b, err := r.out.batch(ctx, r.at, n, arrays)
 	if err != nil {
 		return nil, err

@@ -169,6 +169,9 @@ func (s *survey) addType(f File, i, at int) error {
 	if annotated, ok := f.(Annotated); ok {
 		own.Content = annotated.Content(i)
 	}
+	if timed, ok := f.(Timed); ok && t.Kind.Integer() {
+		own.Unit = timed.Unit(i)
+	}
 	if clocked, ok := f.(WallClocked); ok && s.keepsInstants && t.Kind == record.Timestamp && clocked.StoresInstants(i) {
 		own.LocalZone = time.UTC
 	}
@@ -178,6 +181,10 @@ func (s *survey) addType(f File, i, at int) error {
 	}
 	if own.LocalZone == nil && t.Kind != record.Null {
 		s.columns[at].LocalZone = nil
+	}
+	if own.Unit != s.columns[at].Unit && t.Kind.Integer() && s.columns[at].Type.Kind.Integer() {
+		return advice.Errorf("column %q has durations in another unit than in %s; read the files separately",
+			advice.Column(field.Name), advice.Place(s.from[at]))
 	}
 	s.columns[at].Content = mergeContents(s.columns[at], own)
 	have := &s.columns[at].Type

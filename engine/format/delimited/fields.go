@@ -55,6 +55,8 @@ type Fields struct {
 	anyNull bool   // the job does not say how null is written
 	end     []byte // see Source.End
 	folder  *header.Folder
+
+	reportsSkipped bool // see plugin.OmittedLines
 }
 
 // usual are the delimiters that people use. Blanks are also in texts, so they need a header.
@@ -65,6 +67,7 @@ var usual = []string{",", ";", "\t", "|", "\x01", " "}
 func (s *Source) FindFields(opts *option.Values, scanner func(delim string) Splitter) {
 	s.Fields = &Fields{Columns: s.Cells, Mode: HeaderMode(opts), Delimiter: opts.String(FieldDelimiter.Key), strict: s.Values.Strictness != textvalue.Lenient, anyNull: s.guessed, end: s.End,
 		ownNumbers: s.Values.Canonical(record.Of(record.Double)) != nil}
+	s.Fields.reportsSkipped = plugin.ReportsOmitted(opts, plugin.OmittedLines)
 	for _, c := range s.Rows.Columns {
 		if c.Type.Kind.Numeric() {
 			s.Fields.Numbers = append(s.Fields.Numbers, c.Name)
@@ -91,6 +94,8 @@ type delimiterTrial struct {
 	fits     bool // the first row has as many fields as there are columns, and most others, too
 	surplus  bool // a row has a value after the last column
 	rowNames bool // rows have one field more than the header
+
+	above []report.Difference // see RowsAbove
 }
 
 // named reports whether the file has a header with all columns.
@@ -121,6 +126,7 @@ func (c *Fields) look(ctx context.Context, h Head, l *Layout) error {
 		return advice.Add(err, "%s, such as windows-1252", advice.Set(Encoding.Key, ""))
 	}
 	c.notice(h, l)
+	l.Differ(m.above...)
 	if m.rowNames {
 		l.Differ(report.Difference{Code: report.ColumnOmitted, Example: h.File.Name(),
 			Cause:  "rows have one field more than the header; the first one is left out, as if it were the name of the row",
@@ -238,6 +244,7 @@ func (c *Fields) find(h Head, rows [][]byte, s Splitter) (delimiterTrial, error)
 	}
 	m, err := header.Find(c.Columns, sample, c.Mode)
 	f := delimiterTrial{Match: m, scanner: s, width: max(width, 0), fits: fit > 0 && fit >= rest}
+	f.above = RowsAbove(h.File.Name(), sample, m, c.reportsSkipped)
 	f.surplus = slices.ContainsFunc(sample.Rows, func(row []string) bool { return strings.Join(row[min(len(row), len(c.Columns)):], "") != "" })
 	if err == nil && len(rows) > m.Skip && !slices.ContainsFunc(rows, func(row []byte) bool { return len(row) > 0 && row[0] != '"' }) {
 		f.rowNames = f.RowNames(sample.Rows[m.Skip:]) // R puts them in quotes, like the header

@@ -29,8 +29,8 @@ func (f *Findings) Advise(kind string, text *advice.Message, attrs ...any) {
 	f.Notes = append(f.Notes, Note{kind, text, attrs})
 }
 
-// Differ adds a difference.
-func (f *Findings) Differ(d report.Difference) { f.Differences = append(f.Differences, d) }
+// Differ adds differences.
+func (f *Findings) Differ(d ...report.Difference) { f.Differences = append(f.Differences, d...) }
 
 // Missing notes that a file lacks columns. That is a difference only if the file has other names, which are not read and may
 // stand for these columns.

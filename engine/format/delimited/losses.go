@@ -131,4 +131,8 @@ func hasEmptyPart(values arrow.Array, row int) bool {
 	return false
 }
 
-var writeTypedFiles = advice.Define("%s or parquet", advice.Set("file_format_type", "json"))
+var writeTypedFiles = advice.Define("%s", WriteTyped)
+
+// WriteTyped is the remedy for values that only formats with types keep.
+var WriteTyped = advice.New("%s or parquet", advice.Set("file_format_type", "json")).
+	For(advice.Copy, "use --format json or --format parquet")

@@ -123,6 +123,7 @@ func (h *Head) recognize(given Lines, delim string, wanted infer.Given) (*plugin
 		head.Names = infer.Distinct(make([]string, len(widest)))
 	}
 	r := &plugin.Recognized{Columns: head.Names, Optional: head.Optional, Header: head.At + 1, Notes: head.Notes(f.Name(), rows, wanted)}
+	r.Omits = OmittedLines(head, rows, wanted)
 	if delim == "" && !given.Short {
 		r.Notes = append(r.Notes, h.shortRowsNotes(given)...)
 	}

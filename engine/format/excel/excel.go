@@ -70,6 +70,9 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 		return nil, err
 	}
 	r := &reading{sheet: opts.String(SheetName.Key), skip: opts.Int(delimited.SkipHeader.Key), delimiter: opts.String(delimited.FieldDelimiter.Key), schema: rows, names: cells, mode: delimited.HeaderMode(opts), values: values}
+	r.reportsSkipped = plugin.ReportsOmitted(opts, plugin.OmittedLines)
+	r.reportsSheets = plugin.ReportsOmitted(opts, plugin.OmittedSheets) || (r.sheet == "" && !plugin.AcceptsOmitted(opts))
+	r.reportsHidden = plugin.ReportsOmitted(opts, plugin.OmittedHiddenSheets)
 	for _, c := range rows.Columns {
 		r.from = append(r.from, slices.Index(cells, c.Name))
 	}
@@ -77,6 +80,8 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 }
 
 type reading struct {
+	reportsSkipped, reportsSheets, reportsHidden bool // see plugin.Omission
+
 	sheet     string // "" means the first sheet
 	skip      int64  // skip_header_row_number
 	delimiter string // between the fields of a ROW

@@ -79,26 +79,29 @@ func (r *reading) named(b *book, except *sheet) []*layout {
 	return all
 }
 
-// noteOthers adds a difference if the job has not chosen a sheet, and other visible ones have values.
+// noteOthers adds a difference if sheets have values and are not read, unless the user has chosen the sheet.
 func (r *reading) noteOthers(f plugin.File, b *book, l *layout) {
-	if r.sheet != "" {
-		return
-	}
 	var names []string
-	for i := range b.sheets[:min(mostSheets, len(b.sheets))] {
+	for i := range b.sheets {
 		s := &b.sheets[i]
-		if s == l.sheet || s.hidden {
+		isReported := r.reportsSheets || (s.hidden && r.reportsHidden)
+		if s == l.sheet || !isReported || len(names) == mostSheets {
 			continue
 		}
 		if first, _, err := (&reading{}).sample(b, s); err == nil && len(first.Rows) > 0 { // a chart cannot be read as rows
 			names = append(names, s.name)
 		}
 	}
-	if len(names) > 0 {
-		l.Differ(report.Difference{Code: report.InputSkipped, Cause: "other sheets of a workbook have values and are not read",
-			Remedy:  chooseSheet,
-			Example: f.Name() + " also has " + strings.Join(names, ", ")})
+	if len(names) == 0 {
+		return
 	}
+	remedy := chooseSheet
+	if r.sheet != "" {
+		remedy = plugin.AcceptOmitted
+	}
+	l.Differ(report.Difference{Code: report.InputSkipped, Cause: "other sheets of a workbook have values and are not read",
+		Remedy:  remedy,
+		Example: f.Name() + " also has " + strings.Join(names, ", ")})
 }
 
 // lookAt finds the columns in the first rows of a sheet.
@@ -116,6 +119,7 @@ func (r *reading) lookAt(b *book, from *sheet) (l *layout, missing []string, err
 		return nil, nil, retry.Permanent(err)
 	}
 	l.fields, l.header = m.Fields, m.Header
+	l.Differ(delimited.RowsAbove("sheet "+from.name, first, m, r.reportsSkipped)...)
 	if m.Skip > 0 {
 		l.first = numbers[m.Skip-1] + 1
 		if r.mode == header.Auto {

@@ -54,6 +54,9 @@ func recognize(b *book, p plugin.Probe) (*plugin.Recognized, error) {
 	}
 	if usual, _ := b.find(""); usual != from {
 		out.Options = append(out.Options, conf.Entry(SheetName.Key, from.name))
+		if !p.Options.Given(SheetName.Key) {
+			out.Omits = append(out.Omits, plugin.OmittedSheets)
+		}
 	}
 	if given.Skip > 0 { // count only the rows of the sample
 		given.Skip, _ = slices.BinarySearch(numbers, int64(given.Skip)+1)
@@ -62,6 +65,7 @@ func recognize(b *book, p plugin.Probe) (*plugin.Recognized, error) {
 	head := infer.FindHeader(first.Rows, given)
 	out.Columns = head.Names
 	out.Notes = head.Notes("Sheet "+from.name, first.Rows, given)
+	out.Omits = append(out.Omits, delimited.OmittedLines(head, first.Rows, given)...)
 	data := numbers[0]
 	if head.First > 0 {
 		data = numbers[head.First-1] + 1

@@ -56,8 +56,10 @@ func widths(schema *record.Schema) []float64 {
 // end writes the row.
 func (e *encoder) end() error {
 	if e.book.Rows() == workbook.MaxRows {
-		return retry.Permanent(advice.Errorf("a sheet has at most %d rows, the first being the names of the columns; %s to %d or less",
-			workbook.MaxRows, advice.Set("batch_size", ""), workbook.MaxRows-1))
+		const most = workbook.MaxRows - 1
+		split := advice.New("write to a folder, and %s to %d or less", advice.Set("batch_size", "").InSink(), most).
+			For(advice.Copy, "copy to a folder with --format excel --set batch_size=%d", most)
+		return retry.Permanent(advice.Errorf("a sheet has at most %d rows, the first being the names of the columns; %s", workbook.MaxRows, split))
 	}
 	err := e.book.Row(e.buf)
 	e.buf = e.buf[:0]

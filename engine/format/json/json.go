@@ -53,6 +53,7 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 		return nil, err
 	}
 	r := &files{field: opts.String(rowField.Key), findsField: !opts.Given(rowField.Key) && values.Strictness == textvalue.Lenient}
+	r.reportsOuter = plugin.ReportsOmitted(opts, plugin.OmittedOuter)
 	r.Source = &delimited.Source{Scanner: &lines{newRowScanner(rows)}, Rules: rules, Values: values, Rows: rows, Cells: rows.Names(), Charset: charset, Look: r.look}
 	return r, nil
 }
@@ -62,7 +63,9 @@ type files struct {
 	*delimited.Source
 	field      string // see rowField
 	findsField bool
-	observed   *infer.Table
+	// reportsOuter indicates that the user has not chosen field, see plugin.Omission.
+	reportsOuter bool
+	observed     *infer.Table
 }
 
 // Observe implements plugin.Observer.

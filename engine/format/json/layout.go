@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"strings"
 
 	"seikan/engine/format/delimited"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/header"
@@ -40,6 +42,9 @@ func (r *files) look(_ context.Context, h delimited.Head, l *delimited.Layout) (
 		}
 	}
 	o := &objects{rowScanner: s, array: skip > 0, field: field}
+	if field != "" {
+		o.noteOuter(h.Text[:skip], textvalue.SkipSpace(h.Text, 0))
+	}
 	l.Scanner = (&lines{s})
 	if spread {
 		l.Scanner = o
@@ -48,6 +53,7 @@ func (r *files) look(_ context.Context, h delimited.Head, l *delimited.Layout) (
 	}
 	fromPath(r.Rows, h, l, spread)
 	l.End = func(f plugin.File) error {
+		r.reportOuter(f, o.outer, l)
 		switch {
 		case o.array && !o.ended:
 			return errOpenArray
@@ -57,6 +63,22 @@ func (r *files) look(_ context.Context, h delimited.Head, l *delimited.Layout) (
 		return noteMissing(f, s.names, l)
 	}
 	return nil
+}
+
+var chooseRowField = advice.Define("copy it separately; if it is not needed, %s to the array with the rows", advice.Set(rowField.Key, ""))
+
+// reportOuter reports the fields beside the rows, unless the user has chosen the array with the rows.
+func (r *files) reportOuter(f plugin.File, names []string, l *delimited.Layout) {
+	remedy := chooseRowField
+	if r.reportsOuter {
+		remedy = plugin.AcceptOmitted
+	} else if r.field != "" {
+		return
+	}
+	if len(names) > 0 {
+		l.Differ(report.Difference{Code: report.InputSkipped, Cause: "fields beside the array with the rows are not read", Remedy: remedy,
+			Example: f.Name() + " also has " + strings.Join(names, ", ")})
+	}
 }
 
 // arrangement reports whether rows are in an array or spread over lines, and returns the offset of the first one.

@@ -1,7 +1,9 @@
 package json
 
 import (
+	"bytes"
 	"errors"
+	"slices"
 
 	"seikan/engine/format/delimited"
 	"seikan/engine/foundation/advice"
@@ -15,6 +17,8 @@ type objects struct {
 	array bool   // rows are in an array
 	field string // the array is in this field of an object, or ""
 	ended bool   // the file ended after an array
+
+	outer []string // some other fields of that object, which have values
 }
 
 // errOpenArray is the error for a file that was cut off.
@@ -59,7 +63,16 @@ func (o *objects) Scan(data []byte, last bool, g *delimited.Grid) int {
 			return at
 		}
 		if err != nil {
-			return o.stop(at, i, err, g)
+			end, syntax := textvalue.ScanJSON(data, i)
+			if syntax != nil || data[i] == '{' {
+				return o.stop(at, i, err, g)
+			}
+			if end == len(data) && !last { // a number may continue
+				return at
+			}
+			g.FailRow(i, end, err) // a valid value that is no row, such as null
+			at = end
+			continue
 		}
 		o.names.Rows++
 		count(g, i, behind)
@@ -73,6 +86,9 @@ func (o *objects) Scan(data []byte, last bool, g *delimited.Grid) int {
 func (o *objects) after(data []byte, i int) (int, error) {
 	i = textvalue.SkipSpace(data, i)
 	if o.field != "" {
+		if i < len(data) && data[i] == ',' {
+			o.noteOuter(data, i)
+		}
 		for i < len(data) && data[i] == ',' {
 			var err error
 			if i, err = textvalue.ScanKey(data, textvalue.SkipSpace(data, i+1)); err != nil {
@@ -88,7 +104,11 @@ func (o *objects) after(data []byte, i int) (int, error) {
 		}
 		i = textvalue.SkipSpace(data, i+1)
 		if i < len(data) && data[i] == '{' {
-			return enter(data, i, o.field)
+			rows, err := enter(data, i, o.field)
+			if err == nil {
+				o.noteOuter(data[:rows], i)
+			}
+			return rows, err
 		}
 	}
 	if i == len(data) {
@@ -98,6 +118,22 @@ func (o *objects) after(data []byte, i int) (int, error) {
 		return i + 1, nil
 	}
 	return i, textvalue.Unexpected(data, i, "the end of the file after the array")
+}
+
+// maxOuter limits the names in a report.
+const maxOuter = 10
+
+// noteOuter remembers the members that follow the brace or the comma at data[i]. data may end where the rows begin.
+func (o *objects) noteOuter(data []byte, i int) {
+	_ = members(data, i, func(name string, value int) { // the scanner reports errors
+		end, err := textvalue.ScanJSON(data, value)
+		if err != nil || len(o.outer) == maxOuter || slices.Contains(o.outer, name) {
+			return
+		}
+		if isEmpty := len(bytes.Trim(data[value:end], "[]{} \t\r\n")) == 0; !isEmpty && data[value] != 'n' {
+			o.outer = append(o.outer, name)
+		}
+	})
 }
 
 // stop returns the rows before an error, or the error if there are none.

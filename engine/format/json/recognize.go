@@ -29,6 +29,9 @@ func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*pl
 		i++
 	} else if !p.Options.Given(rowField.Key) {
 		field = findRowField(h, i)
+		if field != "" {
+			r.Omits = []plugin.Omission{plugin.OmittedOuter}
+		}
 	}
 	if field != "" {
 		r.Options = []*conf.Field{conf.Entry(rowField.Key, field)}

@@ -51,6 +51,9 @@ func (f *file) Bounds(block, column int) predicate.Bounds { return f.reader.Boun
 // summarizes is columnar.Reading.Summarizes.
 func summarizes(k record.Kind) bool { return k.Integer() || k == record.Date || k == record.String }
 
+// Mark implements columnar.Marked.
+func (f *file) Mark(column int) string { return f.reader.Mark(column) }
+
 // Truncated implements columnar.Truncator.
 func (f *file) Truncated() bool { return f.reader.Truncated() }
 

@@ -36,7 +36,8 @@ func (f *file) Bounds(block, column int) (b predicate.Bounds) {
 	}
 	physical := footer.Schema.Column(field.ColIndex).PhysicalType()
 	misordered := physical == pq.Types.FixedLenByteArray && strings.HasPrefix(footer.GetCreatedBy(), "parquet-cpp version") // PARQUET-1655
-	if !misordered {
+	isRebased := f.calendar.dates && (field.Field.Type.ID() == arrow.DATE32 || field.Field.Type.ID() == arrow.TIMESTAMP)
+	if !misordered && !isRebased {
 		b.Min = boundOf(chunk.Statistics.MinValue, physical, field.Field.Type)
 		b.Max = boundOf(chunk.Statistics.MaxValue, physical, field.Field.Type)
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"sync/atomic"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/memory"
@@ -29,20 +30,27 @@ type file struct {
 	blocks []columnar.Block
 
 	contents   []record.Content
-	writerZone *string // as Hive records it
-	truncated  bool
+	writerZone *string     // as Hive records it
+	truncated  atomic.Bool // arrow-go reads the fields of a struct concurrently
+
+	marks       marks
+	rangeIndex  string
+	calendar    calendar
+	shiftedFrom string
 }
 
 // openFile reads the footer. instants says that they are not read as wall clock times.
 func openFile(in *columnar.Source, size int64, instants bool) (columnar.File, error) {
-	footer, contents, err := readFooter(in, size)
+	found := marks{}
+	footer, contents, err := readFooter(in, size, found)
 	if err != nil {
 		return nil, err
 	}
-	writerZone := footer.KeyValueMetadata().FindValue("writer.time.zone")
-	// ARROW:schema is not needed, and arrow-go does not validate it.
-	footer.FileMetaData.KeyValueMetadata = nil
-	f := &file{in: in, props: properties(in, memory.DefaultAllocator, footer, size), contents: contents, writerZone: writerZone}
+	keys := footer.KeyValueMetadata()
+	found.addFooterKeys(keys)
+	footer.FileMetaData.KeyValueMetadata = nil // arrow-go would parse ARROW:schema without validating it
+	f := &file{in: in, props: properties(in, memory.DefaultAllocator, footer, size), contents: contents, marks: found,
+		writerZone: keys.FindValue("writer.time.zone"), rangeIndex: rangeIndexOf(keys), calendar: calendarOf(keys)}
 	open := func(props *pq.ReaderProperties) (*pqfile.Reader, error) {
 		return pqfile.NewParquetReader(io.NewSectionReader(in, 0, size), pqfile.WithReadProps(props), pqfile.WithMetadata(footer))
 	}
@@ -76,6 +84,7 @@ func OpenWithIDs(in *columnar.Source, size int64) (f columnar.File, fields []arr
 	if f, err = openFile(in, size, true); err != nil {
 		return nil, nil, err
 	}
+	f.(*file).calendar = calendar{} // Iceberg specifies the calendar of all its files
 	for _, field := range f.(*file).arrow.Manifest.Fields {
 		fields = append(fields, *field.Field)
 	}

@@ -20,8 +20,8 @@ import (
 const tailBytes = 64 << 10
 
 // readFooter returns the footer and the content of each column. arrow-go would refuse files whose schema has types that it
-// does not know, or older forms of maps.
-func readFooter(in io.ReaderAt, size int64) (*metadata.FileMetaData, []record.Content, error) {
+// does not know, or older forms of maps. found gets the logical types that are not applied.
+func readFooter(in io.ReaderAt, size int64, found marks) (*metadata.FileMetaData, []record.Content, error) {
 	if size < 12 {
 		return nil, nil, fmt.Errorf("it is not a parquet file: %d bytes are too few", size)
 	}
@@ -48,7 +48,7 @@ func readFooter(in io.ReaderAt, size int64) (*metadata.FileMetaData, []record.Co
 			return nil, nil, err
 		}
 	}
-	out, contents, err := parseFooter(foot)
+	out, contents, err := parseFooter(foot, found)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -67,7 +67,7 @@ func readAt(in io.ReaderAt, p []byte, at int64) error {
 	return err
 }
 
-func parseFooter(foot []byte) (*metadata.FileMetaData, []record.Content, error) {
+func parseFooter(foot []byte, found marks) (*metadata.FileMetaData, []record.Content, error) {
 	out := &metadata.FileMetaData{}
 	out.FileMetaData = newOf(out.FileMetaData)
 	// A list has at least one byte per element, so this limits the memory that a damaged footer can claim.
@@ -76,13 +76,14 @@ func parseFooter(foot []byte) (*metadata.FileMetaData, []record.Content, error) 
 	if err := out.Read(context.Background(), text); err != nil {
 		return nil, nil, fmt.Errorf("the file is damaged: reading the footer: %w", err)
 	}
-	if err := repair(out); err != nil {
+	if err := repair(out, found); err != nil {
 		return nil, nil, err
 	}
 	root, err := schema.FromParquet(out.FileMetaData.Schema)
 	if err != nil {
 		return nil, nil, fmt.Errorf("the file is damaged: %w", err)
 	}
+	found.addLogicalTypes(root.(*schema.GroupNode))
 	out.Schema = schema.NewSchema(standard(root, 0).(*schema.GroupNode))
 	out.WriterVersion() // sets a field that is read without this function
 	return out, contentsOf(root.(*schema.GroupNode)), nil
@@ -95,9 +96,10 @@ var errTree = errors.New("the file is damaged: its schema is not a tree")
 
 // repair removes from the list of schema elements what arrow-go cannot parse: logical types that it does not know, so that
 // the physical type is read, as parquet-format demands, and groups without columns.
-func repair(footer *metadata.FileMetaData) error {
+func repair(footer *metadata.FileMetaData, found marks) error {
 	in := footer.FileMetaData.Schema
 	out, at := in[:0:0], 0
+	column := ""
 	var next func(depth int) (bool, error)
 	next = func(depth int) (bool, error) {
 		if at >= len(in) || depth > textvalue.MaxDepth {
@@ -105,6 +107,9 @@ func repair(footer *metadata.FileMetaData) error {
 		}
 		e := in[at]
 		at++
+		if depth == 1 {
+			column = e.Name
+		}
 		group := e.Type == nil || e.GetNumChildren() > 0 // some writers give the root a physical type
 		check := func() (known bool, err error) {
 			defer func() {
@@ -121,6 +126,7 @@ func repair(footer *metadata.FileMetaData) error {
 		}
 		known, err := check()
 		if !known {
+			found[column] = "an unknown logical type"
 			e.LogicalType = nil
 			if group {
 				e.ConvertedType = nil

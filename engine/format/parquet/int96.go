@@ -3,21 +3,22 @@ package parquet
 import (
 	"encoding/binary"
 	"strings"
-
-	"seikan/engine/format/columnar"
+	"sync/atomic"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 	pq "github.com/apache/arrow-go/v18/parquet"
 	pqfile "github.com/apache/arrow-go/v18/parquet/file"
+
+	"seikan/engine/format/columnar"
 )
 
 // int96Type is the type of the arrays that int96Column returns.
 var int96Type = &arrow.TimestampType{Unit: arrow.Microsecond}
 
 // Truncated implements columnar.Truncator.
-func (f *file) Truncated() bool { return f.truncated }
+func (f *file) Truncated() bool { return f.truncated.Load() }
 
 // WriterZone reports whether f is a Parquet file with int96 timestamps that Hive or Spark has converted from a time zone to UTC.
 // zone is "" if the file does not record it.
@@ -47,10 +48,10 @@ type int96Column struct {
 	values []pq.Int96
 	def    []int16
 
-	truncated *bool
+	truncated *atomic.Bool
 }
 
-func newInt96(file *pqfile.Reader, leaf, group int, truncated *bool) *int96Column {
+func newInt96(file *pqfile.Reader, leaf, group int, truncated *atomic.Bool) *int96Column {
 	return &int96Column{file: file, leaf: leaf, group: group, truncated: truncated, maxDef: file.MetaData().Schema.Column(leaf).MaxDefinitionLevel()}
 }
 
@@ -88,7 +89,7 @@ func (c *int96Column) next(n int64) (arrow.Array, error) {
 			}
 			b.Append(micros(c.values[at]))
 			if binary.LittleEndian.Uint64(c.values[at][:8])%1000 != 0 {
-				*c.truncated = true
+				c.truncated.Store(true)
 			}
 			at++
 		}
@@ -106,4 +107,16 @@ func micros(v pq.Int96) arrow.Timestamp {
 		us--
 	}
 	return arrow.Timestamp(days*86_400_000_000 + us)
+}
+
+// hasInt96 reports whether a column, or one of its parts, is stored as int96.
+func (f *file) hasInt96(group, column int) bool {
+	leaves := map[int]bool{}
+	collectLeaves(&f.arrow.Manifest.Fields[column], leaves)
+	for leaf := range leaves {
+		if chunk := f.reader.MetaData().RowGroups[group].Columns[leaf].MetaData; chunk != nil && pq.Type(chunk.Type) == pq.Types.Int96 {
+			return true
+		}
+	}
+	return false
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync/atomic"
 
 	pq "github.com/apache/arrow-go/v18/parquet"
 	pqcompress "github.com/apache/arrow-go/v18/parquet/compress"
@@ -37,6 +38,8 @@ type rewriter struct {
 	maxPlain int64
 	int96    bool
 	unmarked bool // pages of version 2 are compressed, although their headers say that they are not
+
+	truncated *atomic.Bool // of the file
 
 	in   *bufio.Reader // nil before the first page
 	page []byte
@@ -94,7 +97,7 @@ func (r *rewriter) next() error {
 			return err
 		}
 		if r.int96 {
-			body = int64s(body)
+			body = r.int64s(body)
 		}
 		r.write(kind, 7, body, head[7<<8|1], plainEncoding)
 	case dataPage:
@@ -157,16 +160,19 @@ func (r *rewriter) values(levels, values []byte, encoding, count int64) ([]byte,
 		encoding = plainEncoding
 	}
 	if r.int96 && encoding == plainEncoding {
-		values = int64s(values)
+		values = r.int64s(values)
 	}
 	return append(levels[:len(levels):len(levels)], values...), encoding, nil
 }
 
 // int64s converts int96 timestamps.
-func int64s(values []byte) []byte {
+func (r *rewriter) int64s(values []byte) []byte {
 	out := make([]byte, 0, len(values)/12*8)
 	for ; len(values) >= 12; values = values[12:] {
 		out = binary.LittleEndian.AppendUint64(out, uint64(micros(pq.Int96(values[:12]))))
+		if binary.LittleEndian.Uint64(values)%1000 != 0 {
+			r.truncated.Store(true)
+		}
 	}
 	return out
 }

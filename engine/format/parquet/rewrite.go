@@ -27,6 +27,7 @@ func (f *file) rewrite(group int, leaves map[int]bool) (*pqfile.Reader, error) {
 			return nil, err
 		}
 		r := &rewriter{file: f.in, at: chunkStart(meta), size: meta.TotalCompressedSize(), maxPlain: f.props.MaxUncompressedPageSize}
+		r.truncated = &f.truncated
 		r.unmarked = oldArrow(footer.GetCreatedBy()) && meta.Compression() != pqcompress.Codecs.Uncompressed && r.saysPlain()
 		column := footer.Schema.Column(leaf)
 		r.int96 = meta.Type() == pq.Types.Int96 && column.PhysicalType() == pq.Types.Int64

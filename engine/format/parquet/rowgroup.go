@@ -35,12 +35,14 @@ type rowGroup struct {
 	number  int
 	columns []columnReader
 	names   []string
+	file    *file
+	int96   []bool // of each column: whether its timestamps are
 }
 
 // OpenBlock implements columnar.File.
 func (f *file) OpenBlock(ctx context.Context, block int, columns []columnar.Column) (columnar.BlockReader, error) {
 	f.in.Prefetch(f.chunks(block, columns))
-	g := &rowGroup{number: block}
+	g := &rowGroup{number: block, file: f}
 	for _, c := range columns {
 		name := f.fields[c.Index].Name
 		r, err := f.openColumn(ctx, c, block)
@@ -49,6 +51,10 @@ func (f *file) OpenBlock(ctx context.Context, block int, columns []columnar.Colu
 			return nil, advice.Errorf("column %q, row group %d: %w", advice.Column(name), advice.Plain(block), err)
 		}
 		g.columns, g.names = append(g.columns, r), append(g.names, name)
+		g.int96 = append(g.int96, f.hasInt96(block, c.Index))
+		if g.int96[len(g.int96)-1] && f.writerZone != nil && !isUTC(*f.writerZone) {
+			f.shiftedFrom = fmt.Sprintf("%.60s", *f.writerZone)
+		}
 	}
 	return g, nil
 }
@@ -166,6 +172,9 @@ func (g *rowGroup) Next(_ context.Context, n int64) ([]arrow.Array, error) {
 				a.Release()
 			}
 			return nil, advice.Errorf("column %q, row group %d: %w", advice.Column(g.names[i]), advice.Plain(g.number), err)
+		}
+		if g.file.calendar.dates || g.file.calendar.int96 {
+			g.file.rebase(a.Data(), g.int96[i])
 		}
 		arrays = append(arrays, a)
 	}

@@ -219,7 +219,7 @@ func TestCompressedPagesMarkedAsPlain(t *testing.T) {
 	file := writeFile(t, []schema.Node{leaf("s", pq.Repetitions.Required, schema.StringLogicalType{}, pq.Types.ByteArray, -1)},
 		[]leafValues{{[]pq.ByteArray{pq.ByteArray(text)}, nil, nil}}, pq.WithCompression(pqcompress.Codecs.Snappy),
 		pq.WithDataPageVersion(pq.DataPageV2), pq.WithDictionaryDefault(false), pq.WithStats(false))
-	footer, _, err := readFooter(bytes.NewReader(file), int64(len(file)))
+	footer, _, err := readFooter(bytes.NewReader(file), int64(len(file)), marks{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -256,7 +256,7 @@ func TestPagesWithoutDataAreEmpty(t *testing.T) {
 func TestFooterOfOtherWriters(t *testing.T) {
 	t.Parallel()
 	file := columnartest.Write(t, Format{}, "", columnartest.Random(columnartest.Schema(t, "a", "int"), 5, 5, 1))
-	footer, _, err := readFooter(bytes.NewReader(file), int64(len(file)))
+	footer, _, err := readFooter(bytes.NewReader(file), int64(len(file)), marks{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -272,11 +272,11 @@ func TestFooterOfOtherWriters(t *testing.T) {
 	list[0].Type = list[1].Type
 	*list[0].NumChildren++
 	footer.FileMetaData.Schema = append(list, &none)
-	if err := repair(footer); err != nil || len(footer.FileMetaData.Schema) != 2 {
+	if err := repair(footer, marks{}); err != nil || len(footer.FileMetaData.Schema) != 2 {
 		t.Errorf("%d schema elements, error %v", len(footer.FileMetaData.Schema), err)
 	}
 	*list[0].NumChildren = 2
-	if err := repair(footer); err == nil {
+	if err := repair(footer, marks{}); err == nil {
 		t.Error("a schema that lacks a column was accepted")
 	}
 }

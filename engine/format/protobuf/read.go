@@ -32,6 +32,7 @@ func (l *layout) Reader(fields []int, into []array.Builder) (typed.Reader, error
 	for i, at := range fields {
 		reads[i] = fieldReader(l.message.Fields().Get(at), into[i], within(nil, l.message))
 	}
+	timed := l.withTimestamps(fields)
 	m := dynamicpb.NewMessage(l.message)
 	return func(data []byte) ([]record.RowKind, error) {
 		proto.Reset(m)
@@ -44,7 +45,10 @@ func (l *layout) Reader(fields []int, into []array.Builder) (typed.Reader, error
 				failed = advice.Errorf("field %q: %w", advice.Field(string(l.message.Fields().Get(fields[i]).Name())), err)
 			}
 		}
-		return typed.Inserted, failed
+		if failed != nil {
+			return typed.Inserted, failed
+		}
+		return typed.Inserted, lostNanoseconds(m, timed)
 	}, nil
 }
 

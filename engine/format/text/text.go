@@ -139,4 +139,5 @@ func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*pl
 	return r, nil
 }
 
-var writeOtherFormat = advice.Define("%s, json or parquet", advice.Set("file_format_type", "csv"))
+var writeOtherFormat = advice.Define("%s", advice.New("%s, json or parquet", advice.Set("file_format_type", "csv")).
+	For(advice.Copy, "use --format csv, json or parquet"))

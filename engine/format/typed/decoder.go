@@ -68,6 +68,8 @@ func (d *Decoder) Decoded() (plugin.Decoded, error) {
 		if len(p.rows) == 0 {
 			continue
 		}
+		out.Differences = append(out.Differences, p.differences...)
+		p.differences = nil
 		c, err := p.convert(func(message int32, err error) { d.Reject(int(message), err) })
 		rows, p.rows = append(rows, p.rows...), p.rows[:0]
 		if err != nil {

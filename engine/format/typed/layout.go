@@ -3,8 +3,10 @@
 package typed
 
 import (
+	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -12,6 +14,7 @@ import (
 
 	"seikan/engine/format/columnar"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
@@ -31,7 +34,9 @@ type Field struct {
 	Aliases  []string // other names that it has had
 	Type     arrow.DataType
 	Content  record.Content
-	Instants bool // all timestamps in Type are instants, shown in UTC
+	Instants bool          // all timestamps in Type are instants, shown in UTC
+	Unit     time.Duration // see record.Meaning
+	Mark     string        // what the schema says about the values and Type does not, see fit.Unapplied
 	Comment  string
 	NotNull  bool
 	Default  []byte // text of the value for messages without the field; nil for null
@@ -40,6 +45,12 @@ type Field struct {
 // Reader appends the rows of a message to builders and returns their kinds. If there is an error, the rows are complete anyway, but
 // will be dropped.
 type Reader func(message []byte) ([]record.RowKind, error)
+
+// Loss is the error of a Reader for a message whose rows are kept, although they differ from it.
+type Loss struct{ report.Difference }
+
+// Error returns the cause.
+func (l Loss) Error() string { return l.Cause }
 
 // Inserted are the kinds of a message that is one new row.
 var Inserted = []record.RowKind{record.Insert}
@@ -54,6 +65,7 @@ func Columns(fields []Field) ([]record.Column, error) {
 		}
 		out[i] = record.Column{Name: f.Name, Type: t, Comment: f.Comment, NotNull: f.NotNull}
 		out[i].Content = f.Content
+		out[i].Unit = f.Unit
 	}
 	return out, nil
 }
@@ -96,6 +108,8 @@ type part struct {
 	columns  []columnar.Column
 	rows     []row
 	err      error // why no message can be read
+
+	differences []report.Difference // that Decoder has yet to pass on
 }
 
 // row says which message a row comes from.
@@ -128,6 +142,9 @@ func newPart(l Layout, table *record.Schema, latest []Field) *part {
 			p.err = advice.Errorf("column %q: %w", advice.Column(c.Name), err)
 			return p
 		}
+		if fields[at].Mark != "" {
+			p.differences = append(p.differences, fit.Unapplied(c.Name, fields[at].Mark))
+		}
 		p.columns[i].Index = slices.Index(used, at)
 		if p.columns[i].Index < 0 {
 			p.columns[i].Index = len(used)
@@ -157,7 +174,16 @@ func (p *part) add(i int, message []byte) error {
 	for _, k := range kinds {
 		p.rows = append(p.rows, row{int32(i), k})
 	}
-	return err
+	loss, isLoss := errors.AsType[Loss](err)
+	if !isLoss {
+		return err
+	}
+	if at := slices.IndexFunc(p.differences, loss.Repeats); at >= 0 {
+		p.differences[at].Count += loss.Count
+	} else {
+		p.differences = append(p.differences, loss.Difference)
+	}
+	return nil
 }
 
 // convert returns the columns of the table and leaves the builders empty. It calls reject with the message of each wrong value.

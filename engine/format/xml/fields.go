@@ -41,8 +41,10 @@ func (r *row) child(s *scanner, field string) {
 	c := &r.cells[column]
 	switch {
 	case c.attribute && s.reading.attributes:
+		s.omitInner(field + " as attribute and as element")
 		return
 	case c.attribute, c.borrowed:
+		s.omitInner(field + " as attribute and as element")
 		*c = cell{text: c.text[:0]}
 	case c.given:
 		r.fail(advice.Errorf("element %s appears twice in the row", advice.Value(field)))
@@ -87,13 +89,21 @@ func (s *scanner) fieldAttributes(r *row, field string, attributes []xml.Attr) {
 		if a.Name.Local == "nil" && a.Value == "true" && !isData(a) && r.in >= 0 && s.reading.values.Strictness != textvalue.Lenient {
 			r.cells[r.in].given = false
 		}
-		if !s.parents[field] || !isData(a) {
+		if !isData(a) {
+			continue
+		}
+		if !s.parents[field] {
+			if r.in >= 0 { // otherwise, the whole field is reported
+				s.omitInner(field + "/@" + a.Name.Local)
+			}
 			continue
 		}
 		if column := s.names.Column([]byte(field + "_" + a.Name.Local)); column >= 0 && !r.cells[column].given {
 			r.cells[column] = cell{text: append(r.cells[column].text, a.Value...), given: true, borrowed: true}
 			r.bytes += len(a.Value)
 			s.opened[field] = true
+		} else if column >= 0 {
+			s.omitInner(field + "/@" + a.Name.Local)
 		}
 	}
 }

@@ -48,9 +48,10 @@ type scanner struct {
 	free    []*row
 	found   int64
 
-	places  [2]bool                   // whether there were fields in child elements, and in attributes
-	recodes bool                      // U+FFFD stands for bytes that could not be decoded
-	tags    []string                  // some names of elements that are not rows
+	places  [2]bool  // whether there were fields in child elements, and in attributes
+	recodes bool     // U+FFFD stands for bytes that could not be decoded
+	tags    []string // some names of elements that are not rows
+	omitted omitted
 	flush   func(*delimited.Findings) // is called at the end of the file
 }
 
@@ -191,6 +192,7 @@ func (s *scanner) check() error {
 			Example: s.file.Name() + " has the elements " + strings.Join(s.tags, ", ")})
 		return nil
 	}
+	s.reportOmitted(&found)
 	s.names.Rows = int(s.found)
 	missing, err := s.names.Missing(func(column int) bool {
 		_, ok := s.file.Partition(s.names.Columns[column])
@@ -237,9 +239,18 @@ func (s *scanner) start(t xml.StartElement) error {
 	if n := len(s.open); n > 0 {
 		s.open[n-1].enter(s, t)
 	}
-	if s.atRow() {
+	isRow := s.atRow()
+	if isRow || len(s.open) > 0 {
+		s.omitType(full, t.Attr)
+	}
+	if isRow {
 		s.begin()
-	} else if s.found == 0 && len(s.tags) < 10 && !slices.Contains(s.tags, full) {
+		return nil
+	}
+	if len(s.open) == 0 {
+		s.omitAttributes(full, t.Attr)
+	}
+	if s.found == 0 && len(s.tags) < 10 && !slices.Contains(s.tags, full) {
 		s.tags = append(s.tags, full)
 	}
 	return nil
@@ -340,6 +351,7 @@ func (s *scanner) end(t xml.EndElement) (bool, error) {
 func (s *scanner) characters(text []byte) {
 	n := len(s.open)
 	if n == 0 {
+		s.omitText(text)
 		return
 	}
 	r := s.open[n-1]
@@ -350,6 +362,7 @@ func (s *scanner) characters(text []byte) {
 		r.cells[column].given, r.cells[column].borrowed = true, true
 		s.names.Occurs(column)
 	} else if column < 0 || len(s.path) != r.inDepth {
+		s.omitText(text)
 		return
 	}
 	r.bytes += len(text)

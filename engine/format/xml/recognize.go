@@ -94,6 +94,7 @@ func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*pl
 	out.Options = slices.Insert(out.Options, 0, conf.Entry(readRowTag.Key, tag))
 	if guessed {
 		addRivals(out, root, tag)
+		out.Omits = []plugin.Omission{plugin.OmittedOuter}
 	}
 	out.Partial = s.decoder.InputOffset() >= p.Size
 	return out, nil

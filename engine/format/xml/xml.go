@@ -76,6 +76,7 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 	}
 	path := strings.Split(tag, "/")
 	r := &reading{tag: path[len(path)-1], outer: path[:len(path)-1], attributes: opts.Bool(attributes.Key), schema: rows, values: values}
+	r.reportsOuter = plugin.ReportsOmitted(opts, plugin.OmittedOuter)
 	if opts.Given(delimited.Encoding.Key) {
 		r.given = true
 		if r.charset, err = delimited.CharsetOption(opts); err != nil {
@@ -86,6 +87,8 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 }
 
 type reading struct {
+	reportsOuter bool // see plugin.OmittedOuter
+
 	outer      []string // names of the elements around a row, as far as they are given
 	tag        string
 	attributes bool

@@ -22,6 +22,12 @@ const (
 	QueryTableNames Feature = "0.5.0"
 	// StampedFiles records in each position the version of the file, and saves the pieces of large files before a ledger names them.
 	StampedFiles Feature = "0.5.0"
+	// TableFolders refuses to use the folder of a Delta, Hudi, Iceberg or Paimon table as a plain one.
+	TableFolders Feature = "0.5.0"
+	// VerifiedCutovers compares values in every cutover, unless the user declines.
+	VerifiedCutovers Feature = "0.5.0"
+	// WatchedMirrors verifies a table of a new mirror after a change has found no row, and new saved mirrors on a schedule.
+	WatchedMirrors Feature = "0.5.0"
 	// VoteHandovers gives the vote of a node that is drained or stops to a spare.
 	VoteHandovers Feature = "0.5.0"
 )

@@ -58,7 +58,10 @@ func (d Difference) Advise(format string, args ...any) Difference {
 }
 
 // String returns the difference on one line, without its example.
-func (d Difference) String() string {
+func (d Difference) String() string { return d.Parts().Error() }
+
+// Parts returns String as a message, so that a front end can word the remedy.
+func (d Difference) Parts() *advice.Message {
 	place := d.Table
 	if d.Column != "" {
 		place = strings.TrimSpace(d.Table + " column " + d.Column)
@@ -70,7 +73,7 @@ func (d Difference) String() string {
 	if d.Count > 0 {
 		text += " (" + strconv.FormatInt(d.Count, 10) + ")"
 	}
-	return text + ": " + d.Cause + " (remedy: " + d.Remedy + ")"
+	return advice.New("%s: %s (remedy: %s)", advice.Plain(text), d.CauseParts.In(d.Cause), d.RemedyParts.In(d.Remedy))
 }
 
 // Repeats reports whether two differences are the same, apart from their counts and examples.

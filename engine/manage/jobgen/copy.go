@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/connector/framework/file"
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/excel"
 	"seikan/engine/foundation/advice"
@@ -31,7 +32,8 @@ type Copy struct {
 	Snapshot            bool          // read one snapshot of a database if that takes no lock
 	Env                 []*conf.Field // options that the user has set
 
-	replaced string // path of the file that takes the place of To afterwards, or ""
+	partitions []string // that followFolder has taken from the target
+	replaced   string   // path of the file that takes the place of To afterwards, or ""
 }
 
 // Job is the job file of a copy.
@@ -43,7 +45,8 @@ type Job struct {
 	// Load is nil unless the job adds the rows of files to a table without using a key.
 	Load *hazard.Load
 
-	tables []table
+	tables            []table
+	skipsHiddenSheets bool // tables are all other sheets of a workbook
 }
 
 // table is one table of a copy.
@@ -58,8 +61,9 @@ type table struct {
 	chosen    chosenTable // empty unless the copy has Choices
 	result    chosenTable // the masks of columns that only a query or flattening makes
 	// folder are the columns of the files to which the rows are added, and fitted the last conversions to their types.
-	folder []record.Column
-	fitted ColumnTypes
+	folder      []record.Column
+	folderFlags string // that make a folder like it
+	fitted      ColumnTypes
 	// respelled renames the columns that folder has in another case.
 	respelled chosenTable
 	// limited are the columns of folder whose values checkLimits tests, by their names in the source.
@@ -110,6 +114,9 @@ func (c Copy) draft(ctx context.Context, size int64, printed bool) (*Job, error)
 	if c.Format == BinaryFormat {
 		return c.draftBinary(ctx, printed)
 	}
+	if err := c.followFolder(ctx); err != nil {
+		return nil, err
+	}
 	if err := c.keepLocalTimes(ctx, printed); err != nil {
 		return nil, err
 	}
@@ -134,6 +141,9 @@ func (c Copy) draft(ctx context.Context, size int64, printed bool) (*Job, error)
 				return nil, err
 			}
 		}
+		if err := c.respellPartitions(&t); err != nil {
+			return nil, err
+		}
 		conversions, err := c.fitToFolder(ctx, &t)
 		if err != nil {
 			return nil, err
@@ -146,6 +156,9 @@ func (c Copy) draft(ctx context.Context, size int64, printed bool) (*Job, error)
 	}
 	if len(j.tables) == 0 {
 		return nil, errNoColumns
+	}
+	if j.skipsHiddenSheets && !c.From.sets(plugin.ReportOmitted.Key) {
+		file.AddOmission(j.tables[0].Block, plugin.OmittedHiddenSheets)
 	}
 	if len(j.tables) == 1 {
 		j.tables[0].numbers = j.tables[0].chosen.unchanged(c.fittingDecimals(ctx, j.tables[0], size))
@@ -168,6 +181,7 @@ func (c Copy) sheets(ctx context.Context, j *Job) (places []Endpoint, _ error) {
 	if err != nil {
 		return nil, err
 	}
+	j.skipsHiddenSheets = c.To.Table == "" && len(s.Sheets) > 1 && len(s.Hidden) > 0
 	for _, sheet := range s.Sheets {
 		wanted := c.To.Table == "" || strings.EqualFold(sheet, c.To.Name())
 		if len(s.Sheets) == 1 || !wanted {
@@ -213,6 +227,11 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 	}
 	if c.addsFiles() {
 		t.folder = described.Columns
+		k, _ := kindOf(c.To.Path, c.Format) // draft has checked it
+		t.folderFlags = "--format " + k.format
+		if len(c.partitions) > 0 {
+			t.folderFlags += " --set partition_by=" + strings.Join(c.partitions, ",")
+		}
 	}
 	target := c.inferTarget(t.stored, described, printed)
 	target.InFiles = c.typesInFiles(t)
@@ -280,6 +299,7 @@ func (c Copy) inferTarget(stored, described plugin.TargetInfo, printed bool) inf
 	if k, _ := kindOf(c.To.Path, c.Format); k.format == "avro" { // whose time of day ends at microseconds
 		target.Holds = func(t record.Type) bool { return t.Kind != record.Time || !t.Nanos() }
 	}
+	target.Queried = c.queryComputes
 	target.Keys = c.keys()
 	target.IgnoresCase = stored.IgnoresCase
 	target.Native = isNative(c.Env)
@@ -311,16 +331,18 @@ func (c Copy) takesNested(column string, info plugin.TargetInfo) bool {
 	return slices.ContainsFunc(info.Columns, func(old record.Column) bool { return strings.EqualFold(old.Name, column) })
 }
 
-// formatNotes names the columns that the format of the source or the target does not keep exactly.
+// formatNotes names the columns whose type the format of the target lacks.
 func (c Copy) formatNotes(s *Inspection) (notes []*advice.Message) {
+	if !c.To.hasFiles() {
+		return nil
+	}
 	for _, column := range s.Source.Tables()[0].Columns {
-		t := column.Type
+		name := advice.Column(column.Name)
 		switch {
-		case s.Format == "orc" && isTimestamp(t) && !t.Nanos():
-			inNanos := useType(column.Name, t.Text()+"(9)")
-			notes = append(notes, advice.New("Column %s is read in microseconds. If it has nanoseconds, %s.", advice.Column(column.Name), inNanos))
-		case t.Kind == record.Bytes && c.To.hasFiles() && c.flat():
+		case column.Type.Kind == record.Bytes && c.flat():
 			notes = append(notes, advice.New("Column %s has bytes, for which this format has no type. json and parquet files keep them exactly.", column.Name))
+		case column.Content == record.ObjectID:
+			notes = append(notes, advice.New("Column %s has ObjectIds, which files store as text. A copy back to MongoDB gives strings.", name))
 		}
 	}
 	return notes

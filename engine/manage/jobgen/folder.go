@@ -31,8 +31,10 @@ import (
 // in their types (typesInFiles), and what still differs when it reaches the sink is converted (fitToFolder).
 
 // newFolderAdvice says how a column of a folder gets another type.
-var newFolderAdvice = advice.New("copy the folder to a new one with --type COLUMN=TYPE, and add the rows there").
-	For(advice.Console, "choose another folder")
+func newFolderAdvice(flags string) *advice.Message {
+	return advice.New("copy the folder to a new one with %s --type COLUMN=TYPE, and add the rows there", advice.Plain(flags)).
+		For(advice.Console, "choose another folder")
+}
 
 // addsFiles reports whether the files that the target has remain beside the new ones.
 func (c Copy) addsFiles() bool {
@@ -82,6 +84,7 @@ func filesOfSink(sink *conf.Node) []*conf.Field {
 		"filename_extension", cmp.Or(textOf(sink, "filename_extension"), "."+formatOf(sink)),
 		"recursive_file_scan", sink.Get("partition_by") != nil,
 		"parse_partition_from_path", false,
+		"plain_folder", true, // the sink decides
 		textvalue.StrictnessOption.Key, textvalue.Exact.String(), // which tells instants from local times
 	)
 	if name := textOf(sink, "file_name"); name != "" {
@@ -144,10 +147,10 @@ func (c Copy) fitToFolder(ctx context.Context, t *table) (notes []*advice.Messag
 		// A conversion would have to guess the zone. A new transform would make an incremental copy start over.
 		if changesZone || c.Choices.hasCursors() {
 			return nil, advice.Errorf("column %s\n  nothing was written; to convert the new values, %s; to convert the old ones, %s",
-				conflict, useType(column.Name, wanted.String()), newFolderAdvice)
+				conflict, useType(column.Name, wanted.String()), newFolderAdvice(t.folderFlags))
 		}
 		t.fitted = append(t.fitted, ColumnType{column.Name, wanted})
-		notes = append(notes, advice.New("Column %s, so it is converted. If a value does not fit, %s.", conflict, newFolderAdvice))
+		notes = append(notes, advice.New("Column %s, so it is converted. If a value does not fit, %s.", conflict, newFolderAdvice(t.folderFlags)))
 	}
 	return notes, nil
 }

@@ -111,6 +111,7 @@ func TestOptionsOfFiles(t *testing.T) {
 		}
 		s.Block.Fields = s.Block.Fields[1:] // the path
 		s.Block.Remove("strictness")
+		s.Block.Remove("report_omitted")
 		s.Block.Remove("csv_use_header_line")
 		if got := conf.Format(s.Block); squeezed(string(got)) != squeezed(c.want) {
 			t.Errorf("%s:\n%s\nwant\n%s", name, got, c.want)

@@ -154,7 +154,7 @@ func (c Copy) rejection(t table, cause error) error {
 	}
 	if t.declared.UnprovenInFiles && !t.Rejects {
 		return advice.Errorf("%s\n  nothing was written. The types are those of the folder's files: to widen them, %s; %s",
-			advice.Of(cause).Excerpt(advice.WithoutColumnType(cause)), newFolderAdvice, SkipAdvice)
+			advice.Of(cause).Excerpt(advice.WithoutColumnType(cause)), newFolderAdvice(t.folderFlags), SkipAdvice)
 	}
 	typesOfTarget := !t.Rejects && t.stored.Columns != nil && !c.Evolve
 	if !typesOfTarget {

@@ -7,6 +7,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/release"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
@@ -47,11 +48,19 @@ func (s *Service) CutOver(ctx context.Context, jobID string, o state.CutoverOpti
 	if why := master.NoCutover(row, len(tables)); why != "" {
 		return state.Cutover{}, submit.Conflict("%s", why)
 	}
+	o.Verify = o.Verify || o.ByDefault
+	if o.ByDefault && s.Cluster != nil {
+		oldest, err := s.Cluster.OldestRelease(ctx, nil)
+		if err != nil {
+			return state.Cutover{}, err
+		}
+		o.Verify = release.VerifiedCutovers.In(oldest)
+	}
 	return s.State.RequestCutover(ctx, jobID, o)
 }
 
-// VerifyCutover is task.Environment.Verify on a node.
-func (s *Service) VerifyCutover(ctx context.Context, jobID string, running *plan.Plan) ([]cutover.VerifiedTarget, error) {
+// VerifyRunning is task.Environment.Verify on a node.
+func (s *Service) VerifyRunning(ctx context.Context, jobID string, running *plan.Plan, scope cutover.Scope) ([]cutover.VerifiedTarget, error) {
 	row, err := s.permittedRun(ctx, jobID)
 	if err != nil {
 		return nil, err
@@ -60,7 +69,7 @@ func (s *Service) VerifyCutover(ctx context.Context, jobID string, running *plan
 	if err != nil {
 		return nil, err
 	}
-	return verify.ForCutover(ctx, running, common, s.build)
+	return verify.Running(ctx, running, common, s.build, scope)
 }
 
 // ErrCutOver is why the rows of a source are not written after its job was cut over.

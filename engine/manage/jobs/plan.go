@@ -212,9 +212,9 @@ func (p *Prepared) PlanStarted(ctx context.Context) (*plan.Plan, error) {
 	return p.service.build(ctx, p.job.File, p.started())
 }
 
-// VerifyCutover is task.Environment.Verify for this job.
-func (p *Prepared) VerifyCutover(ctx context.Context, _ string, running *plan.Plan) ([]cutover.VerifiedTarget, error) {
-	return verify.ForCutover(ctx, running, p.started(), p.service.build)
+// VerifyRunning is task.Environment.Verify for this job.
+func (p *Prepared) VerifyRunning(ctx context.Context, _ string, running *plan.Plan, scope cutover.Scope) ([]cutover.VerifiedTarget, error) {
+	return verify.Running(ctx, running, p.started(), p.service.build, scope)
 }
 
 func (p *Prepared) started() plugin.Job {

@@ -228,6 +228,11 @@ func (v *Service) edit(ctx context.Context, s *state.SavedJob, r Request, run st
 	if err := v.applySettings(ctx, s, r, run.Mode); err != nil {
 		return err
 	}
+	if old.Version == 0 && r.Settings.Verify == "" && run.Mode == streaming {
+		if err := v.verifyByDefault(ctx, s, run); err != nil {
+			return err
+		}
+	}
 	if err := v.applyGroup(ctx, s, old, r, run); err != nil {
 		return err
 	}

@@ -4,10 +4,19 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"hash/crc32"
+	"strings"
 
 	"seikan/db"
 	"seikan/db/state"
+	"seikan/engine/foundation/release"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/manage/schedule"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
 )
 
 // verificationDue reports whether a comparison should begin. One that is due waits until the target can be expected to
@@ -63,4 +72,40 @@ func (v *Service) verify(ctx context.Context, name string) error {
 		return nil
 	})
 	return err
+}
+
+// verifyByDefault gives a new mirror a comparison each night, if its source and its targets can be read.
+func (v *Service) verifyByDefault(ctx context.Context, s *state.SavedJob, run state.Submit) error {
+	file, err := v.Open(rowOf(run))
+	if err != nil {
+		return err
+	}
+	feature := []option.Addition{{Key: "verify", Owner: "a saved job", Since: string(release.WatchedMirrors)}}
+	if isComparableMirror(file) && v.Admit(ctx, feature) == nil { // a cluster with an older node keeps its default
+		s.Verify = nightly(s.Name)
+	}
+	return nil
+}
+
+// isComparableMirror reports whether a job mirrors the changes of a database into sinks that can be read.
+func isComparableMirror(file *job.File) bool {
+	env, _ := plan.ParseEnv(file.Env) // the plan has reported the problems
+	nameOf := func(block *conf.Node) string { return block.Get("plugin_name").Value.Text }
+	for _, block := range file.Source {
+		if factory, found := plugin.FindSource(nameOf(block)); !found || !strings.HasSuffix(factory.Spec.Name, "-CDC") {
+			return false
+		}
+	}
+	for _, block := range file.Sink {
+		if factory, found := plugin.FindSink(nameOf(block)); !found || plugin.ResolveSink(factory.Prototype).ReadableSink == nil {
+			return false
+		}
+	}
+	return env.Mirror
+}
+
+// nightly returns a time between 1 and 5 o'clock that depends on a name, so that the comparisons of many jobs are spread.
+func nightly(name string) string {
+	minute := crc32.ChecksumIEEE([]byte(name)) % (4 * 60)
+	return fmt.Sprintf("%d %d * * *", minute%60, 1+minute/60)
 }

@@ -22,6 +22,8 @@ func contentHashing(source, target record.Column, inKey bool) hashing {
 	}
 	canonical := source.Source == "jsonb" && target.Source == "jsonb"
 	switch {
+	case source.Content == record.UUID && inKey && target.Content != record.UUID: // the target may have both spellings
+		return nil
 	case source.Content == record.UUID:
 		return uuids
 	case target.Content == record.UUID && !inKey:

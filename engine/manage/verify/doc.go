@@ -12,6 +12,6 @@
 // job has had enough time to write them.
 //
 // Start with Job in job.go, then Comparison.compare in read.go. table.go and rounds.go have the rounds, and hash.go
-// decides which values are equal. Only Comparison.Repair and Retry write to a target. They must never write a row
+// and converted.go decide which values are equal. Only Comparison.Repair and Retry write to a target. They must never write a row
 // that the source no longer has, and a row that cannot be read must never count as equal.
 package verify

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plan"
@@ -33,6 +35,10 @@ type Options struct {
 	CheckRepair func(context.Context) error
 	// SkipUnreadable compares the other targets if some cannot be opened. The caller must then report Comparison.Skipped.
 	SkipUnreadable bool
+	// Table, unless it is "", limits the comparison to the targets that get the rows of this table of the source, and no others.
+	Table string
+	// CatchUp returns when a running job has written the changes that preceded the call. It may be nil.
+	CatchUp func(context.Context) error
 	// RowsPerSecond limits how fast each side is read; 0 means no limit.
 	RowsPerSecond int
 	// Build plans the job again if the columns of a source follow its rows.
@@ -49,6 +55,8 @@ type Compared struct {
 	Place string // what it has written to: "table orders"
 	// Refusal is the error of Options.CheckRepair, or "".
 	Refusal string `json:",omitempty"`
+	// Omitted says what the source has, but does not deliver, so that it was not compared.
+	Omitted []string `json:",omitempty"`
 	*Result
 }
 
@@ -81,15 +89,17 @@ type stream struct {
 
 // Comparison compares all targets of a job.
 type Comparison struct {
-	wait     time.Duration
-	perRow   time.Duration // see throttle
-	partRows int64
-	plan     *plan.Plan
-	common   plugin.Job
-	sources  []plugin.Source // of the pipelines
-	targets  []*target
-	skipped  []error
-	streams  []map[stream]*target // of the pipelines
+	wait      time.Duration
+	perRow    time.Duration // see throttle
+	partRows  int64
+	onlyTable string // Options.Table
+	plan      *plan.Plan
+	common    plugin.Job
+	sources   []plugin.Source // of the pipelines
+	targets   []*target
+	skipped   []error
+	found     report.Set           // by the sources
+	streams   []map[stream]*target // of the pipelines
 
 	checkRepair func(context.Context) error // see Options
 	refusal     string                      // of checkRepair
@@ -97,7 +107,7 @@ type Comparison struct {
 
 // Job compares what a job would write now with what its targets have. Nothing is written.
 func Job(ctx context.Context, p *plan.Plan, common plugin.Job, o Options) (*Comparison, error) {
-	c := &Comparison{plan: p, common: common, wait: o.Wait, partRows: cmp.Or(o.partRows, partRows)}
+	c := &Comparison{plan: p, common: common, wait: o.Wait, partRows: cmp.Or(o.partRows, partRows), onlyTable: o.Table}
 	if o.RowsPerSecond > 0 {
 		c.perRow = time.Second / time.Duration(o.RowsPerSecond)
 	}
@@ -115,6 +125,11 @@ func Job(ctx context.Context, p *plan.Plan, common plugin.Job, o Options) (*Comp
 	if err := c.compare(ctx); err != nil {
 		return nil, err
 	}
+	if o.CatchUp != nil && slices.ContainsFunc(c.targets, func(t *target) bool { return len(t.table.suspects) > 0 }) {
+		if err := o.CatchUp(ctx); err != nil {
+			return nil, err
+		}
+	}
 	if err := c.lookAgain(ctx, o.Wait); err != nil {
 		return c, err
 	}
@@ -127,9 +142,20 @@ func Job(ctx context.Context, p *plan.Plan, common plugin.Job, o Options) (*Comp
 func (c *Comparison) Results() []Compared {
 	out := make([]Compared, len(c.targets))
 	for i, t := range c.targets {
-		out[i] = Compared{t.sink, t.place, c.refusal, t.table.Result()}
+		out[i] = Compared{Sink: t.sink, Place: t.place, Refusal: c.refusal, Omitted: c.omitted(t), Result: t.table.Result()}
 	}
 	return out
+}
+
+// omitted returns Compared.Omitted.
+func (c *Comparison) omitted(t *target) (causes []string) {
+	for _, d := range c.found.List() {
+		isOfTarget := slices.ContainsFunc(t.from, func(from sourceTable) bool { return from.name == d.Table })
+		if isOfTarget && (d.Code == report.InputSkipped || d.Code == report.ColumnOmitted) {
+			causes = append(causes, strings.TrimPrefix(d.Column+": "+d.Cause, ": "))
+		}
+	}
+	return causes
 }
 
 // Skipped returns the error of each target that Options.SkipUnreadable has left out.
@@ -149,6 +175,9 @@ func (c *Comparison) openPlanned(ctx context.Context, o Options) error {
 		origins := originsByTarget(pipeline)
 		for sinkAt, sink := range pipeline.Sinks {
 			for tableAt, st := range sink.Tables {
+				if o.Table != "" && !slices.Equal(origins[plan.Target{Sink: sinkAt, Table: tableAt}], []string{o.Table}) {
+					continue
+				}
 				readable := st.ReadableSink
 				if readable == nil {
 					unreadable = append(unreadable, sink.Factory.Spec.Name)
@@ -183,8 +212,8 @@ func (c *Comparison) openPlanned(ctx context.Context, o Options) error {
 	if len(c.targets) == 0 && len(c.skipped) > 0 {
 		return c.skipped[0]
 	}
-	if len(c.targets) == 0 {
-		return fmt.Errorf("nothing can be compared: the output of %s cannot be read back", unreadable[0])
+	if len(c.targets) == 0 && len(unreadable) > 0 {
+		return retry.Permanent(fmt.Errorf("nothing can be compared: the output of %s cannot be read back", unreadable[0]))
 	}
 	return nil
 }
@@ -291,7 +320,7 @@ func openTarget(
 		common.ReadsNumeral = func(record.TablePath, string) bool { return true }
 	}
 	source, err := factory.New(ctx, common, opts)
-	if err == nil && w.System != "" && bytesBecomeDates(input, source.Tables()[0]) {
+	if err == nil && w.System != "" && parsesSpecialTimes(input, source.Tables()[0]) {
 		common.TargetSystem = w.System
 		source, err = factory.New(ctx, common, opts)
 	}
@@ -321,8 +350,14 @@ func openTarget(
 		table.target.readVerbatim(source, columns)
 	}
 	table.compareByMeaning(logical, theirs)
-	if w.System != "" {
-		table.compareParsedTexts(logical, theirs, w.Zone)
+	if st.ConvertingSink != nil {
+		conversion, err := st.ConvertingSink.Conversion(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if conversion != nil {
+			table.compareConverted(conversion, logical, theirs)
+		}
 	}
 	table.compareInZones(zones, input, logical, theirs)
 	if w.OtherFields != "" {

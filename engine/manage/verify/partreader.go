@@ -189,7 +189,7 @@ func (c *Comparison) readPart(ctx context.Context, t *target, part plugin.RowSub
 	both, ctx := errgroup.WithContext(ctx)
 	both.Go(func() error {
 		rejected := func(row plugin.DirtyRow) { t.table.reject(&t.table.result.SourceRejected, row) }
-		err := task.Scan(ctx, c.plan, p.pipeline, source, rejected, func(sink *plan.SinkNode, b *record.Batch) error {
+		err := task.Scan(ctx, c.plan, p.pipeline, source, rejected, &c.found, func(sink *plan.SinkNode, b *record.Batch) error {
 			if sink != p.sink || (p.table != "" && b.Schema.Table() != p.table) {
 				return nil
 			}

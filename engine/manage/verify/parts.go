@@ -50,7 +50,7 @@ func (t *Table) reset() {
 	t.found = map[uint64]int{}
 	t.suspects = map[uint64]*suspect{}
 	t.unremembered = 0
-	t.result = Result{Keys: t.result.Keys, Missing: t.result.Missing, Rounded: t.result.Rounded, Converted: t.result.Converted}
+	t.result = Result{Keys: t.result.Keys, Missing: t.result.Missing, Rounded: t.result.Rounded}
 	t.counted, t.inPart = map[uint64]count{}, false
 	t.source.rows, t.target.rows = nil, nil
 }

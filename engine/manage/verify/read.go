@@ -92,7 +92,7 @@ func (c *Comparison) readSources(ctx context.Context) error {
 			continue
 		}
 		rejected := func(row plugin.DirtyRow) { rejectInSource(c.streams[i], row) }
-		err := task.Scan(ctx, c.plan, pipeline, c.sources[i], rejected, func(sink *plan.SinkNode, b *record.Batch) error {
+		err := task.Scan(ctx, c.plan, pipeline, c.narrowed(c.sources[i]), rejected, &c.found, func(sink *plan.SinkNode, b *record.Batch) error {
 			t := c.streams[i][stream{sink, ""}]
 			if t == nil {
 				t = c.streams[i][stream{sink, b.Schema.Table()}]
@@ -111,11 +111,22 @@ func (c *Comparison) readSources(ctx context.Context) error {
 	return nil
 }
 
+// narrowed returns a source that reads only Options.Table, if there is one and the source can.
+func (c *Comparison) narrowed(source plugin.Source) plugin.Source {
+	selector := plugin.ResolveSource(source).Selector
+	if c.onlyTable == "" || selector == nil {
+		return source
+	}
+	if selected, ok := selector.Select(c.onlyTable, plugin.RowSubset{}); ok {
+		return selected
+	}
+	return source
+}
+
 // takeSource gives rows of the source to the table of t, as the options rounding and out_of_range make them.
 func (c *Comparison) takeSource(ctx context.Context, t *target, b *record.Batch) error {
 	if t.adjuster == nil {
-		t.table.Source(b)
-		return nil
+		return t.table.takeConverted(ctx, b)
 	}
 	expected, rounded, err := t.adjuster.Expected(ctx, c.task("verify"), b)
 	if err != nil {
@@ -125,8 +136,32 @@ func (c *Comparison) takeSource(ctx context.Context, t *target, b *record.Batch)
 	for _, name := range rounded {
 		t.table.noteRounded(name)
 	}
-	t.table.Source(expected)
-	return nil
+	return t.table.takeConverted(ctx, expected)
+}
+
+// takeConverted is Source for rows that the target may convert.
+func (t *Table) takeConverted(ctx context.Context, b *record.Batch) error {
+	return t.withConverted(ctx, &t.source, b, func() { t.Source(b) })
+}
+
+// withConverted calls use while a side of the source has what the target stores for b.
+func (t *Table) withConverted(ctx context.Context, source *side, b *record.Batch, use func()) (err error) {
+	source.stored, err = t.convertSource(ctx, b)
+	if err == nil {
+		use()
+	}
+	for _, values := range source.stored {
+		if values != nil {
+			values.Release()
+		}
+	}
+	source.stored = nil
+	return err
+}
+
+// hashSource is side.hashBatch for rows that the target may convert.
+func (t *Table) hashSource(ctx context.Context, source *side, b *record.Batch) error {
+	return t.withConverted(ctx, source, b, func() { source.hashBatch(t, b) })
 }
 
 // readTarget gives the rows of source, which are those of t or a part of them, to its table.

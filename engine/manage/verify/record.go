@@ -4,10 +4,15 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"seikan/engine/foundation/advice"
-	"seikan/engine/foundation/secret"
+	"maps"
 	"slices"
 	"time"
+
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/plan"
+	"seikan/engine/runtime/divergence"
 )
 
 // MaxTime is how long a comparison may take that nobody waits for.
@@ -86,6 +91,19 @@ func (r Record) Differences() map[string]string {
 			out[table] = cmp.Or(out[table], difference)
 		}
 	}
+	return out
+}
+
+// Unexplained is Differences without the tables whose differences the report of the run already explains.
+func (r Record) Unexplained(p *plan.Plan, known []report.Difference) map[string]string {
+	out := r.Differences()
+	drifted := map[string]bool{}
+	for _, t := range r.Targets {
+		for _, table := range t.Tables {
+			drifted[table] = drifted[table] || divergence.Unexplained(p, known, table, t.verified()) > 0
+		}
+	}
+	maps.DeleteFunc(out, func(table, difference string) bool { return difference != "" && !drifted[table] })
 	return out
 }
 

@@ -111,7 +111,7 @@ func (c *Comparison) repair(ctx context.Context, t *target, task plugin.Task) (e
 
 // writeCorrections writes the corrections of the rows that the last look has kept.
 func (t *target) writeCorrections(ctx context.Context, task plugin.Task, w plugin.Writer) error {
-	batches, err := t.table.corrections(t.input)
+	batches, err := t.table.corrections(ctx, t.input)
 	defer func() {
 		for _, b := range batches {
 			b.Release()
@@ -162,7 +162,7 @@ func (t *Table) dropRows() {
 }
 
 // corrections returns the changes that make the kept rows of the target equal to those of the source, deletes first.
-func (t *Table) corrections(input *record.Schema) (out []*record.Batch, err error) {
+func (t *Table) corrections(ctx context.Context, input *record.Schema) (out []*record.Batch, err error) {
 	defer t.dropRows()
 	for _, b := range t.target.kept {
 		t.target.hashBatch(t, b)
@@ -176,9 +176,14 @@ func (t *Table) corrections(input *record.Schema) (out []*record.Batch, err erro
 			return out, err
 		}
 		out = append(out, deletes)
+		if err := t.checkDeletes(ctx, deletes, keep); err != nil {
+			return out, err
+		}
 	}
 	for _, b := range t.source.kept {
-		t.source.hashBatch(t, b)
+		if err := t.hashSource(ctx, &t.source, b); err != nil {
+			return out, err
+		}
 		keep := make([]bool, b.Rows())
 		for i, key := range t.source.keys {
 			s := t.suspects[key]
@@ -191,6 +196,25 @@ func (t *Table) corrections(input *record.Schema) (out []*record.Batch, err erro
 		out = append(out, rows)
 	}
 	return out, nil
+}
+
+// checkDeletes fails unless each delete would find its own row among those of the target that were last hashed. As a number, the
+// text 07 would find the row 7.
+func (t *Table) checkDeletes(ctx context.Context, deletes *record.Batch, keep []bool) error {
+	if err := t.hashSource(ctx, &t.source, deletes); err != nil {
+		return err
+	}
+	found := t.source.keys
+	for i, key := range t.target.keys {
+		if !keep[i] {
+			continue
+		}
+		if key&nullKey == 0 && found[0] != key {
+			return errors.New("the target has a key that the job cannot write, so its row cannot be deleted; delete the row yourself")
+		}
+		found = found[1:]
+	}
+	return nil
 }
 
 // deletes returns rows of the target as deletes for the sink, which needs only their keys.

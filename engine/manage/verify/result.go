@@ -13,7 +13,6 @@ type Result struct {
 	Keys      []string // columns that identify a row; none: all of them do
 	Missing   []string // columns that the target does not have
 	Rounded   []string // columns that were compared only with the lower precision of the target
-	Converted []string // columns whose values were not compared, because only the target can convert them
 	Differing int64    // number of keys with differences
 	// Only in the source, in both, only in the target: what a repair inserts, changes and deletes.
 	Missed, Changed, Extra int64

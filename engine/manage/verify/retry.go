@@ -54,7 +54,10 @@ func Retry(ctx context.Context, p *plan.Plan, common plugin.Job, build Build, ro
 			continue
 		}
 		defer b.Release()
-		t.table.source.hashBatch(t.table, b)
+		if err := t.table.hashSource(ctx, &t.table.source, b); err != nil {
+			problems[row.ID] = err
+			continue
+		}
 		byTarget[t] = append(byTarget[t], retried{row.ID, t.table.source.keys[0], b.Kind(0), b})
 		b.Kinds = nil
 	}
@@ -137,14 +140,16 @@ func (t *Table) beginRetry(rows []retried) {
 // refusals returns a task whose writer notes in reasons why it refuses a row, by the hash of its key.
 func (c *Comparison) refusals(t *target, reasons map[uint64]error) plugin.Task {
 	task := c.task("retry")
-	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error {
+	task.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
 		b, _, err := record.DecodeRow(t.input, row.Values)
 		if err != nil {
 			return row.Err
 		}
 		defer b.Release()
 		hasher := side{index: t.table.source.index, hash: t.table.source.hash}
-		hasher.hashBatch(t.table, b)
+		if err := t.table.hashSource(ctx, &hasher, b); err != nil {
+			return errors.Join(row.Err, err)
+		}
 		reasons[hasher.keys[0]] = row.Err
 		return nil
 	}

@@ -27,6 +27,7 @@ type column struct {
 	name   string
 	key    bool
 	masked bool // see withholdMasked
+	parsed bool // see hashParsed
 }
 
 // phase is what the current round is for.
@@ -59,8 +60,10 @@ type Table struct {
 	lookup           int                 // the column by which single rows can be read again
 	result           Result
 	shiftedKey       error // why rows cannot be repaired, see noteShiftedKey
-	respelledKey     bool  // a key of one side does not find its row in the other, see compareParsedTexts
+	respelledKey     bool  // a key of one side does not find its row in the other, see noteParsedKey
 	unreadable       error // why the last row was rejected, in any round
+
+	conversion plugin.Conversion // nil if the target converts nothing
 
 	absent map[uint64]bool // in a retry: the keys that the source lacked when they were last read
 }
@@ -78,6 +81,7 @@ type side struct {
 	values   map[uint64][]cells     // of the keys in Table.found
 	keep     bool                   // keep the rows, too
 	kept     []*record.Batch        // the rows of the keys in Table.found
+	stored   []arrow.Array          // of the current batch, see convertSource
 	keys     []uint64               // of the current batch
 	hashes   []uint64
 }
@@ -207,13 +211,13 @@ func (s *side) hashBatch(t *Table, b *record.Batch) {
 	s.hashes = zeros(s.hashes, b.Rows())
 	for i, c := range columns {
 		if c.key {
-			s.hash[i](b.Data.Column(s.index[i]), s.keys)
+			s.hash[i](s.compared(b, i), s.keys)
 		}
 	}
 	copy(s.hashes, s.keys)
 	for i, c := range columns {
 		if !c.key {
-			s.hash[i](b.Data.Column(s.index[i]), s.hashes)
+			s.hash[i](s.compared(b, i), s.hashes)
 		}
 	}
 	for i := range s.keys {
@@ -224,6 +228,14 @@ func (s *side) hashBatch(t *Table, b *record.Batch) {
 			s.separateNulls(col)
 		}
 	}
+}
+
+// compared returns the values of column i by which the rows of b are compared.
+func (s *side) compared(b *record.Batch, i int) arrow.Array {
+	if s.stored != nil && s.stored[i] != nil {
+		return s.stored[i]
+	}
+	return b.Data.Column(s.index[i])
 }
 
 // nullKey marks the hashes of keys with a null, if rows replace each other. Such a key equals no other one, so its row replaces none.

@@ -41,7 +41,7 @@ func (s *side) fetch(t *Table, b *record.Batch, row int, key uint64, deleted boo
 	if t.found[key] < t.limit {
 		for i := range t.columns {
 			col := b.Data.Column(s.index[i])
-			out.hashes = append(out.hashes, hashOne(s.hash[i], col, row))
+			out.hashes = append(out.hashes, hashOne(s.hash[i], s.compared(b, i), row))
 			text := shortened(textOf(s.printer(i), col, row))
 			out.texts = append(out.texts, t.shown(s, i, s.withZone(i, text)))
 		}

@@ -83,7 +83,8 @@ func (t *Table) compareByMeaning(source, target *record.Schema) {
 		if t.compareLiterals(i, own, other) {
 			continue
 		}
-		if isTextNumeral(own) && numeric(other.Type) {
+		parsedBySQLite := own.Type.Kind == record.String && target.Catalog == "SQLite" && !t.columns[i].key
+		if (isTextNumeral(own) || parsedBySQLite) && numeric(other.Type) {
 			t.source.hash[i] = t.source.numerals(i, floatBits(other.Type, other.Type))
 			t.target.hash[i] = t.target.numerals(i, floatBits(other.Type, other.Type))
 			continue
@@ -142,6 +143,10 @@ func (s *side) numerals(column, bits int) hashing {
 		value := integerValue(t)
 		print = func(text []byte, col arrow.Array, i int) []byte { return strconv.AppendInt(text, value(col, i), 10) }
 	}
+	return numerals(print, bits)
+}
+
+func numerals(print textvalue.Print, bits int) hashing {
 	return func(col arrow.Array, rows []uint64) {
 		var text []byte
 		eachValue(func(col arrow.Array, i int) uint64 {
@@ -167,22 +172,27 @@ func parsed(read, own, other record.Type) hashing {
 	if read.Kind != record.String {
 		return hash
 	}
-	add := textvalue.Appender(own, textvalue.Options{})
+	return fromTexts(own, hash)
+}
+
+// fromTexts applies the hashing of a type to its texts. Those that the type cannot hold agree with withInfinities.
+func fromTexts(t record.Type, hash hashing) hashing {
+	add := textvalue.Appender(t, textvalue.Options{})
 	return func(col arrow.Array, rows []uint64) {
-		b := array.NewBuilder(memory.DefaultAllocator, own.Arrow())
+		texts := col.(*array.String)
+		b := array.NewBuilder(memory.DefaultAllocator, t.Arrow())
 		defer b.Release()
+		invalid := make([]bool, len(rows))
 		for i := range rows {
-			if col.IsNull(i) {
+			invalid[i] = texts.IsValid(i) && add(b, []byte(texts.Value(i))) != nil
+			if b.Len() == i {
 				b.AppendNull()
-			} else if text := col.(*array.String).Value(i); add(b, []byte(text)) != nil {
-				rows[i] = mix(rows[i], maphash.String(seed, text))
-				if b.Len() == i {
-					b.AppendNull()
-				}
 			}
 		}
 		values := b.NewArray()
 		defer values.Release()
-		hash(values, rows)
+		hashExcept(hash, values, rows, func(i int) (uint64, bool) {
+			return maphash.String(seed, texts.Value(i)), invalid[i]
+		})
 	}
 }

@@ -48,6 +48,7 @@ func (t *Table) compareInZones(zones sinkZones, input, source, target *record.Sc
 		kept := zones.kept[in.Name]
 		targetZone := zoneOf(t.target.types[i], target.Columns[t.target.index[i]])
 		switch {
+		case t.columns[i].parsed:
 		case in.Zone != nil && targetZone != nil:
 			t.target.hash[i] = rezoned(t.target.hash[i], targetZone, in.Zone)
 			if in.Zone.String() != targetZone.String() {

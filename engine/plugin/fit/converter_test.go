@@ -173,7 +173,7 @@ func TestTextsAndTimesOutOfRange(t *testing.T) {
 	for _, c := range []struct {
 		in       arrow.Array
 		to, want string
-	}{{texts.NewArray(), "string", "[1]"}, {times.NewArray(), "time", "[] [23:59:59.000000 00:00:00.000000]"}} {
+	}{{texts.NewArray(), "string", "[1]"}, {times.NewArray(), "time", "[0 1]"}} {
 		convert, err := NewConverter(c.in.DataType(), typeOf(t, c.to))
 		if err != nil {
 			t.Fatal(err)
@@ -184,9 +184,7 @@ func TestTextsAndTimesOutOfRange(t *testing.T) {
 			t.Fatal(err)
 		}
 		text := fmt.Sprint(rejected)
-		if c.to == "time" {
-			text += fmt.Sprintf(" [%s %s]", got.ValueStr(0), got.ValueStr(1))
-		}
+		got.Release()
 		if text != c.want {
 			t.Errorf("%s: %s, want %s", c.to, text, c.want)
 		}

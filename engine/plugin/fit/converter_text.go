@@ -10,6 +10,9 @@ import (
 
 // toText converts values of any type to STRING, in the form that they have in text files.
 func toText(from arrow.DataType) (Converter, error) {
+	if from.ID() == arrow.TIME32 || from.ID() == arrow.TIME64 {
+		return clockToText(from.(arrow.TemporalWithUnit)), nil
+	}
 	format, prepare, err := printer(from)
 	if err != nil {
 		return nil, err

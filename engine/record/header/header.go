@@ -31,6 +31,7 @@ type Match struct {
 	Width   int      // number of fields in each row
 	Header  []string // the names in the file, or nil if the columns are read by position
 	Skip    int      // number of rows of Sample.Rows that are not data
+	At      int      // index of the header in the skipped rows followed by the others, or -1
 	Missing []string // columns that the header does not have
 	Doubt   []string // the first row of data, if it has the name of a column, so that it may be a header
 }
@@ -40,7 +41,7 @@ type Match struct {
 // and all others are in order. A row with only some of the names is a header, too, if it was skipped or if it has
 // several names: then Missing has the others.
 func Find(columns []string, s Sample, mode Mode) (Match, error) {
-	m := Match{Width: len(columns)}
+	m := Match{Width: len(columns), At: -1}
 	for i := range columns {
 		m.Fields = append(m.Fields, i)
 	}
@@ -70,6 +71,7 @@ func Find(columns []string, s Sample, mode Mode) (Match, error) {
 		return m, nil
 	}
 	m.Header, m.Width = rows[at], len(rows[at])
+	m.At = at
 	data := max(at+1, first)
 	if data < len(rows) && Underline(rows[data]) {
 		data++

@@ -50,10 +50,25 @@ type Target struct {
 	InFiles func(column string) record.Type
 	// TakesNested reports whether one of the plugin.Recognized.Nested columns is wanted. It may be nil if all are.
 	TakesNested func(column string) bool
+	// Queried reports whether a query computes with a column or tests it. The type of such a column follows from its values alone.
+	// It may be nil.
+	Queried func(column string) bool
 	// NumberDigits is the greatest precision of a decimal that the target stores as a number, or 0 if it has no such limit.
 	NumberDigits int
 	// Strictness is that of the source.
 	Strictness textvalue.Strictness
+}
+
+// forColumn returns what may decide the type of a column.
+func (t Target) forColumn(name string) Target {
+	if t.Queried == nil || !t.Queried(name) {
+		return t
+	}
+	t.InFiles = nil
+	t.Holds = nil
+	t.NumberDigits = 0
+	t.Decimal = func(string) bool { return true }
+	return t
 }
 
 // Verbatim is a set of values.
@@ -134,6 +149,7 @@ func (t *Table) Declare(target Target) (Declaration, error) {
 		d.hint = DecimalComma
 	}
 	for _, m := range t.root.members {
+		d.Target = target.forColumn(m.name)
 		var inFiles record.Type
 		if d.InFiles != nil {
 			inFiles = d.InFiles(m.name)
@@ -320,7 +336,7 @@ func (d *declarer) adopt(v *value, guess Type, stored record.Type) record.Type {
 	case wider.Equal(stored) && stored.Kind != record.Double:
 		return stored
 	case d.Evolves && (stored.Kind != record.Boolean || needed.Precision != 1):
-		stored = wider
+		stored = d.withinNumberDigits(wider, needed)
 	case stored.Kind == record.Boolean && needed.Precision == 1: // 0 and 1 fit
 	case wider.Kind == record.String && !(stored.Kind.Numeric() && (v.parses || v.isNumeric())):
 		d.Misfit = Unparsable
@@ -438,4 +454,15 @@ func ShellWord(word string) string {
 		return word
 	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
+
+// withinNumberDigits returns a decimal that the target stores as a number in place of a wider one, if that holds the needed type.
+func (d *declarer) withinNumberDigits(wider, needed record.Type) record.Type {
+	if wider.Kind != record.Decimal || d.NumberDigits == 0 || wider.Precision <= d.NumberDigits || wider.Scale > d.NumberDigits {
+		return wider
+	}
+	if number := record.DecimalOf(d.NumberDigits, wider.Scale); record.Wider(number, needed).Equal(number) {
+		return number
+	}
+	return wider
 }

@@ -27,7 +27,7 @@ type Given struct {
 // FindHeader finds the header among the first rows of a file, which may begin with empty rows and titles.
 func FindHeader(rows [][]string, given Given) Header {
 	typical := usualWidth(rows)
-	first := slices.IndexFunc(rows, func(row []string) bool { return 2*filled(row) > typical })
+	first := slices.IndexFunc(rows, func(row []string) bool { return 2*filled(row) > typical && !isCaption(row, typical) })
 	if first < 0 {
 		return Header{At: -1}
 	}
@@ -66,6 +66,15 @@ func FindHeader(rows [][]string, given Given) Header {
 	return h
 }
 
+// Above returns the rows that precede the header, or the data if there is no header.
+func (h Header) Above(rows [][]string) [][]string {
+	end := h.First
+	if h.At >= 0 {
+		end = h.At
+	}
+	return rows[:min(end, len(rows))]
+}
+
 var (
 	firstRowIsData   = advice.Set("csv_use_header_line", "false").For(advice.Console, "choose Data under First row")
 	firstRowIsHeader = advice.Set("csv_use_header_line", "true").For(advice.Console, "choose Header under First row")
@@ -73,13 +82,13 @@ var (
 
 // Notes says what is left out above the data of a file, if the columns have no names, and if their names may be data.
 func (h Header) Notes(file string, rows [][]string, given Given) (notes []*advice.Message) {
-	above := h.First
-	if h.At >= 0 {
-		above = h.At
-	}
-	if i := slices.IndexFunc(rows[:min(above, len(rows))], func(row []string) bool { return filled(row) > 0 }); i >= 0 && given.Skip < 0 {
+	above := h.Above(rows)
+	if i := slices.IndexFunc(above, func(row []string) bool { return filled(row) > 0 }); i >= 0 && given.Skip < 0 && IsTitle(above) {
 		notes = append(notes, advice.New("%s begins with a title, %.40q, which is skipped. If the data starts in another row, %s.",
 			advice.Place(file), advice.Value(strings.TrimSpace(strings.Join(rows[i], " "))), advice.Set("skip_header_row_number", "")))
+	} else if i >= 0 && given.Skip < 0 {
+		notes = append(notes, advice.New("%s has other rows above its table, which are not read. If the data starts in another row, %s.",
+			advice.Place(file), advice.Set("skip_header_row_number", "")))
 	}
 	if h.At < 0 && len(h.Names) > 0 && given.Mode == header.Auto && given.Skip < 0 {
 		notes = append(notes, advice.New("%s has no header. If its first row has the names of the columns, %s.",

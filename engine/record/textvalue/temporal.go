@@ -46,6 +46,8 @@ func ParseDate(s []byte) (int32, bool) {
 		if sep := s[4]; s[7] == sep && (sep == '-' || sep == '/' || sep == '.') {
 			return civil(two(s, 0), two(s, 2), two(s, 5), two(s, 8))
 		}
+	case len(expandedDate):
+		return parseBeforeYearZero(s)
 	case 8:
 		return civil(two(s, 0), two(s, 2), two(s, 4), two(s, 6))
 	case 17:
@@ -147,6 +149,8 @@ func ParseDateTime(s []byte) (Instant, bool) {
 		return joined(s[:10], s[11:])
 	}
 	switch {
+	case len(s) > len(expandedDate)+5 && s[0] == '-' && s[len(expandedDate)] == 'T':
+		return joined(s[:len(expandedDate)], s[len(expandedDate)+1:])
 	case len(s) == 14:
 		h := two(s, 8)
 		m := two(s, 10)
@@ -212,4 +216,20 @@ func parseOffset(s []byte) (int64, bool) {
 		return 0, false
 	}
 	return int64(h*3600 + m*60), h <= 18 && m <= 59
+}
+
+// expandedDate is the form of ISO 8601 for a day before the year 0.
+const expandedDate = "-000043-03-15"
+
+// parseBeforeYearZero parses an expandedDate. The calendar repeats every 400 years.
+func parseBeforeYearZero(s []byte) (int32, bool) {
+	const cycleYears, cycleDays = 400, 146097
+	century, rest := two(s, 3), two(s, 5)
+	if string(s[:3]) != "-00" || s[7] != '-' || s[10] != '-' || century > 99 || rest > 99 {
+		return 0, false
+	}
+	cycles := (century*100+rest)/cycleYears + 1
+	year := cycles*cycleYears - (century*100 + rest)
+	days, ok := civil(year/100, year%100, two(s, 8), two(s, 11))
+	return days - int32(cycles)*cycleDays, ok
 }

@@ -2,9 +2,8 @@ package account
 
 import (
 	"context"
-	"fmt"
-	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plan"
@@ -17,15 +16,18 @@ type StrictError struct{ differences []report.Difference }
 const quotedDifferences = 3
 
 // Error quotes the first differences.
-func (e StrictError) Error() string {
-	var texts []string
-	for _, d := range e.differences[:min(len(e.differences), quotedDifferences)] {
-		texts = append(texts, d.String())
+func (e StrictError) Error() string { return e.Parts().Error() }
+
+// Parts implements advice.Structured.
+func (e StrictError) Parts() *advice.Message {
+	list := e.differences[0].Parts()
+	for _, d := range e.differences[1:min(len(e.differences), quotedDifferences)] {
+		list = advice.New("%s; %s", list, d.Parts())
 	}
 	if more := len(e.differences) - quotedDifferences; more > 0 {
-		texts = append(texts, fmt.Sprintf("and %d more", more))
+		list = advice.New("%s; and %d more", list, advice.Plain(more))
 	}
-	return "the job is strict, and the target would differ from the source: " + strings.Join(texts, "; ")
+	return advice.New("the job is strict, and the target would differ from the source: %s", list)
 }
 
 // CheckStrict returns a permanent error if a job with env.strict has differences.

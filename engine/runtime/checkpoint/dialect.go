@@ -18,6 +18,8 @@ const (
 	TypesDialect Dialect = 2
 	// KeysDialect, of release 0.3.0, changed the default keys and upserts of sinks.
 	KeysDialect Dialect = 3
+	// DriftDialect, of release 0.5.0, compares a table of a mirror after a change has found no row.
+	DriftDialect Dialect = 4
 )
 
 // OldDefaults returns plugin.Job.OldDefaults for a job with this dialect.
@@ -30,7 +32,7 @@ func WithSavedRules(ctx context.Context, jobs *state.Jobs, blobs storage.Store, 
 	if err != nil {
 		return job, err
 	}
-	oldest := KeysDialect
+	oldest := DriftDialect
 	for _, m := range manifests {
 		oldest = min(oldest, m.Dialect)
 		job.NativeTypes = m.NativeTypes // the same in all pipelines
@@ -38,5 +40,6 @@ func WithSavedRules(ctx context.Context, jobs *state.Jobs, blobs storage.Store, 
 	}
 	job.OldTypes = oldest < TypesDialect
 	job.OldDefaults = oldest.OldDefaults()
+	job.Unwatched = oldest < DriftDialect
 	return job, nil
 }

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
+	"strings"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
@@ -193,9 +194,9 @@ func (a *Attempt) checkTables(ctx context.Context) (problems []state.CutoverProb
 	if err != nil {
 		return nil, err
 	}
-	foundToDiffer := map[string]string{} // by an earlier comparison, which Verify replaces
+	foundToDiffer := map[string]string{} // by an earlier comparison, which a requested one replaces
 	for _, t := range stored {
-		if t.State == state.TableOutOfSync && !c.Verify {
+		if t.State == state.TableOutOfSync && (!c.Verify || c.ByDefault) {
 			foundToDiffer[t.Name] = t.Reason
 		}
 	}
@@ -295,7 +296,7 @@ func (a *Attempt) releaseSource(ctx context.Context) ([]state.CutoverProblem, er
 		return nil, nil
 	}
 	if err := source.Release(ctx, false); err != nil {
-		a.progress.Note = err.Error()
+		a.progress.Note = strings.TrimPrefix(a.progress.Note+"; "+err.Error(), "; ")
 		a.cfg.Log.Warn("cannot release the job's resources in the source",
 			"source", a.cfg.Pipeline.Source.Action, "reason", err)
 	}

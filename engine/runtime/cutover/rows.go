@@ -1,6 +1,7 @@
 package cutover
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,8 @@ import (
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/secret"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -20,13 +23,23 @@ import (
 )
 
 // Verifier compares the rows of a job's targets with those of its sources.
-type Verifier func(ctx context.Context, jobID string, p *plan.Plan) ([]VerifiedTarget, error)
+type Verifier func(ctx context.Context, jobID string, p *plan.Plan, scope Scope) ([]VerifiedTarget, error)
+
+// Scope narrows a comparison. The zero value compares all tables of a job that has caught up, at full speed.
+type Scope struct {
+	Table         string // of the source; "" for all
+	RowsPerSecond int
+	// CatchUp is set while the job follows changes. It returns when the job has written those that preceded the call.
+	CatchUp func(context.Context) error
+}
 
 // VerifiedTarget is the result of comparing all rows of a target with its source.
 type VerifiedTarget struct {
+	Target                  string   // such as "table orders"
 	Tables                  []string // of the source
 	Missing, Changed, Extra int64
-	More                    bool // there may be more differences
+	More                    bool  // there may be more differences
+	Unreadable              error // why the target was not compared; it has no Tables then
 }
 
 // countTimeout limits how long a cutover counts the rows of its targets.
@@ -61,6 +74,7 @@ type rowCheck struct {
 	states   map[string]plugin.TableStatus
 	results  map[plan.Target]account.ComparedTable
 	problems []state.CutoverProblem
+	counted  map[string]bool // tables of the source whose targets have a row for each of theirs
 }
 
 // checkRows compares the numbers of rows and, with Verify, the rows themselves. A write to the source explains any difference,
@@ -69,9 +83,7 @@ func (a *Attempt) checkRows(ctx context.Context) ([]state.CutoverProblem, error)
 	c := a.newRowCheck()
 	err := c.count(ctx)
 	if err == nil && len(c.problems) == 0 && a.progress.Verify {
-		if err = c.verify(ctx); err != nil {
-			err = fmt.Errorf("%w; without --verify, the cutover only counts them", err)
-		}
+		err = c.verifyAsRequested(ctx)
 	}
 	if written, err := a.checkWrites(ctx); err != nil || len(written) > 0 {
 		return written, err
@@ -82,9 +94,29 @@ func (a *Attempt) checkRows(ctx context.Context) ([]state.CutoverProblem, error)
 	return c.problems, err
 }
 
+// verifyAsRequested compares all rows. Unless the user has asked for that, the counts suffice for targets that cannot be read.
+func (c *rowCheck) verifyAsRequested(ctx context.Context) error {
+	progress := &c.progress
+	if progress.ByDefault && len(c.counted) == 0 {
+		progress.Verify = false
+		return nil
+	}
+	err := c.verify(ctx, progress.ByDefault)
+	switch {
+	case err == nil:
+		return nil
+	case progress.ByDefault && retry.IsPermanent(err):
+		progress.Verify = false
+		progress.Note = "not all values were compared: " + fault.Truncate(secret.Conceal(advice.Of(err).WithoutRows().Error()), fault.LongestReason)
+		return nil
+	}
+	return fmt.Errorf("%w; with --verify=false, the cutover only counts them", err)
+}
+
 func (a *Attempt) newRowCheck() *rowCheck {
 	c := &rowCheck{Attempt: a, states: map[string]plugin.TableStatus{}, results: map[plan.Target]account.ComparedTable{}}
 	c.counters = a.account.Counters()
+	c.counted = map[string]bool{}
 	for _, t := range a.coordinator.TableStates() {
 		c.states[t.Table] = t
 	}
@@ -104,13 +136,13 @@ func (a *Attempt) doubtsRows() bool {
 
 // checkDoubtedRows compares all rows if a target may have changed some by itself, which their number does not show.
 func (a *Attempt) checkDoubtedRows(ctx context.Context) ([]state.CutoverProblem, error) {
-	if a.progress.Verify || !a.doubtsRows() {
+	if (a.progress.Verify && !a.progress.ByDefault) || !a.doubtsRows() {
 		return nil, nil
 	}
 	const doubt = "a foreign key that only the target has may have changed rows"
 	a.cfg.Log.Info(doubt + ", so all rows are compared")
 	c := a.newRowCheck()
-	if err := c.verify(ctx); err != nil {
+	if err := c.verify(ctx, false); err != nil {
 		return nil, advice.Errorf("%s; drop the key, and resync its table: %w", doubt, err)
 	}
 	if written, err := a.checkWrites(ctx); err != nil || len(written) > 0 {
@@ -192,6 +224,7 @@ func (c *rowCheck) count(ctx context.Context) error {
 // judge takes the number of rows that a target has.
 func (c *rowCheck) judge(pair *countedPair, got int64) {
 	at := pair.at
+	c.counted[pair.source] = true
 	if rows := c.toleranceOf(pair.source).excess(max(0, pair.want-got), 0, max(0, got-pair.want)); rows > 0 {
 		reason := advice.Errorf("the numbers of rows differ: %d in the source, %d in the target", pair.want, got)
 		c.differs(pair.source, rows, reason)
@@ -302,15 +335,20 @@ func (c *rowCheck) countByReading(ctx context.Context, source plugin.Source, pai
 	return err
 }
 
-// verify compares all rows by key and value.
-func (c *rowCheck) verify(ctx context.Context) error {
+// verify compares all rows by key and value. onlyCounted disregards the tables whose targets need not equal them, such as a history.
+func (c *rowCheck) verify(ctx context.Context, onlyCounted bool) error {
 	cfg := c.cfg
-	targets, err := cfg.Verify(ctx, cfg.Task.JobID, cfg.Plan)
+	targets, err := cfg.Verify(ctx, cfg.Task.JobID, cfg.Plan, Scope{})
 	if err != nil {
 		return fmt.Errorf("compare the rows: %w", err)
 	}
+	var unreadable error
 	for _, t := range targets {
+		unreadable = cmp.Or(unreadable, t.Unreadable)
 		for _, table := range t.Tables {
+			if onlyCounted && !c.counted[table] {
+				continue
+			}
 			allowed := c.toleranceOf(table)
 			rows := allowed.excess(t.Missing, t.Changed, t.Extra)
 			switch {
@@ -321,6 +359,9 @@ func (c *rowCheck) verify(ctx context.Context) error {
 				c.differs(table, 0, advice.New("not all rows could be compared"))
 			}
 		}
+	}
+	if unreadable != nil {
+		return fmt.Errorf("compare the rows: %w", unreadable)
 	}
 	return nil
 }

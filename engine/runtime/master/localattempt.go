@@ -121,6 +121,7 @@ func (r *LocalRun) runAttempt(
 	env.AddCutover(&cfg, cutover)
 	cfg.Keys = r.keys
 	a := task.NewAttempt(cfg, r.budget, r.badRows)
+	a.Environment = env
 	r.mu.Lock()
 	r.attempts[p.ID] = a
 	r.mu.Unlock()

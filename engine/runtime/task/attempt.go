@@ -13,6 +13,9 @@ import (
 
 // Attempt runs a pipeline's coordinator and all its subtasks in this process.
 type Attempt struct {
+	// Environment lets the subtasks look for drift. It may be zero.
+	Environment Environment
+
 	*PipelineCoordinator
 	Counters *Counters
 	budget   *Budget
@@ -56,6 +59,7 @@ func (a *Attempt) Run(ctx context.Context) (kind record.BarrierKind, err error) 
 			Pipeline:    a.cfg.Pipeline,
 			Env:         a.cfg.Plan.Env,
 			Dirty:       a.cfg.Plan.Dirty,
+			Drift:       a.Environment.Drift(a.cfg.Plan, t),
 			Task:        t,
 			Splits:      a.Splits(),
 			Writers:     a.Writers(i),

@@ -41,13 +41,22 @@ type PipelineCoordinator struct {
 	rebalance rebalanceRequest
 }
 
+// firstDialect returns the rules of a pipeline that has no checkpoint. p may be nil.
+func firstDialect(p *plan.Plan) checkpoint.Dialect {
+	switch {
+	case p == nil:
+	case p.OldDefaults || !p.Has(release.DefaultKeys):
+		return checkpoint.TypesDialect
+	case p.Unwatched:
+		return checkpoint.KeysDialect
+	}
+	return checkpoint.DriftDialect
+}
+
 // NewPipelineCoordinator makes a coordinator; nothing is opened before Prepare.
 func NewPipelineCoordinator(cfg CoordinatorConfig) *PipelineCoordinator {
 	if cfg.Manifest == nil {
-		cfg.Manifest = &checkpoint.Manifest{Dialect: checkpoint.KeysDialect}
-		if p := cfg.Plan; p != nil && (p.OldDefaults || !p.Has(release.DefaultKeys)) {
-			cfg.Manifest.Dialect = checkpoint.TypesDialect
-		}
+		cfg.Manifest = &checkpoint.Manifest{Dialect: firstDialect(cfg.Plan)}
 	}
 	if cfg.Revision == nil {
 		cfg.Revision = &revision.Revision{}

@@ -57,5 +57,5 @@ func (pc *PipelineCoordinator) SinkError(err error, sink int) error {
 
 // Scan passes the rows of source through the transforms, and leaves out those that are rejected. (cutover.Coordinator)
 func (pc *PipelineCoordinator) Scan(ctx context.Context, source plugin.Source, yield func(*plan.SinkNode, *record.Batch) error) error {
-	return Scan(ctx, pc.cfg.Plan, pc.cfg.Pipeline, source, func(plugin.DirtyRow) {}, yield)
+	return Scan(ctx, pc.cfg.Plan, pc.cfg.Pipeline, source, func(plugin.DirtyRow) {}, nil, yield)
 }

@@ -79,7 +79,7 @@ type Environment struct {
 	Interval time.Duration     // between checkpoints, for streaming jobs that do not set it
 	Timeout  time.Duration     // of checkpoints, for jobs that do not set it
 	Retained int               // completed checkpoints kept for each pipeline
-	// Verify compares all rows of a job, for a cutover with state.CutoverOptions.Verify.
+	// Verify compares the rows of a job, for a cutover and for a mirror that may have drifted.
 	Verify cutover.Verifier
 	// Guard has reviewed the only job of this environment. If it is nil, SaveModes makes a guard for each run.
 	Guard *hazard.Guard

@@ -7,6 +7,7 @@ import (
 	"math"
 	"time"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -15,11 +16,12 @@ import (
 // Scan reads all rows of source, which has tables of the pipeline's own source, applies the transforms of the pipeline
 // and passes what would reach each sink to yield. No sink is opened. The batches are valid during the call. Rejected
 // rows go to rejected, whatever the limits of the job are.
+// found gets the differences that the plugins report, and may be nil.
 func Scan(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, source plugin.Source, rejected func(plugin.DirtyRow),
-	yield func(*plan.SinkNode, *record.Batch) error) (err error) {
+	found *report.Set, yield func(*plan.SinkNode, *record.Batch) error) (err error) {
 	bad := &BadRows{Budget: plan.Dirty{MaxCount: math.MaxInt64}, Log: slog.New(slog.DiscardHandler), seen: rejected}
 	task := plugin.Task{Pipeline: pipeline.ID, Action: pipeline.Source.Action, Parallelism: 1, Attempt: 1,
-		Log: bad.Log, Now: time.Now, Dirty: bad.Add}
+		Log: bad.Log, Now: time.Now, Dirty: bad.Add, Differences: found}
 	c := newSubtaskWithoutSinks(p, pipeline, task, bad)
 	c.scans = true
 	defer func() { err = errors.Join(err, c.close()) }()

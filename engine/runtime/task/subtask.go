@@ -17,6 +17,7 @@ import (
 	"seikan/engine/record"
 	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/divergence"
 	"seikan/engine/runtime/fault"
 )
 
@@ -39,6 +40,8 @@ type SubtaskConfig struct {
 	FirstVertex int
 	// Ack receives the answer to a barrier. It must not block.
 	Ack func(checkpoint.Ack)
+	// Drift is nil unless the job is watched for drift. It is shared with no other subtask.
+	Drift *divergence.Watch
 }
 
 // Splits hands out the splits of a pipeline: an Enumeration in this process, or a link to the coordinator's
@@ -105,6 +108,9 @@ type limits struct{ rows, bytes *rate.Limiter }
 
 // NewSubtask prepares a subtask; nothing is opened before Run.
 func NewSubtask(cfg SubtaskConfig) *Subtask {
+	if cfg.Drift != nil {
+		cfg.Task.Suspect = cfg.Drift.Suspect
+	}
 	c := &Subtask{
 		cfg:      cfg,
 		barriers: make(chan record.Barrier, 1),
@@ -165,6 +171,7 @@ func (c *Subtask) Activity() string {
 
 // Run works until ctx ends, which is how a finished pipeline stops its subtasks, or until an error.
 func (c *Subtask) Run(ctx context.Context) (err error) {
+	defer c.watchDrift(ctx)()
 	if err := pause.From(ctx).Do(ctx, busyOpening, func() error { return c.open(ctx) }); err != nil {
 		return err
 	}

@@ -123,6 +123,7 @@ func (r *runningTask) runSubtask(ctx context.Context, shared *sharedPlan) error 
 		Interval:    r.w.cfg.Interval,
 		FirstVertex: shared.plan.FirstVertex(r.spec.Pipeline),
 		Ack:         coordinator.ack,
+		Drift:       r.environment().Drift(shared.plan, identity),
 	})
 	r.mu.Lock()
 	r.subtask = subtask

@@ -163,6 +163,8 @@ func (s *source) Traits() plugin.SourceTraits {
 		FindsTables: s.pattern != nil,
 		Evolves:     s.evolves(),
 		Resyncs:     true,
+
+		IgnoresBulkChanges: s.ignoresBulk,
 	}
 }
 

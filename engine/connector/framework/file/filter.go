@@ -15,6 +15,7 @@ import (
 	"seikan/engine/format/binary"
 	"seikan/engine/format/compress"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
 )
 
 // filterOptions are the options of a source that select files below its path.
@@ -41,6 +42,8 @@ type filter struct {
 	settled    time.Time       // files that were modified later may be incomplete; zero if age does not matter
 	archives   archiveMode
 	all        bool // see binary.AllFiles
+
+	reportsOthers bool // the user has not chosen extension, see plugin.OmittedFiles
 }
 
 func newFilter(opts *option.Values) (filter, error) {
@@ -49,6 +52,12 @@ func newFilter(opts *option.Values) (filter, error) {
 	if e := strings.ToLower(strings.TrimPrefix(opts.String("filename_extension"), ".")); e != "" {
 		f.extension = "." + e
 	}
+	for _, kind := range opts.List(plugin.ReportOmitted.Key) {
+		if !slices.Contains(plugin.Omissions, kind) {
+			return f, opts.Problem(plugin.ReportOmitted.Key, "some of "+strings.Join(plugin.Omissions, ", "), "%q is no kind of input", kind)
+		}
+	}
+	f.reportsOthers = plugin.ReportsOmitted(opts, plugin.OmittedFiles)
 	if opts.Bool(asDirectory.Key) {
 		f.archives = namedArchives
 		if namesContainer(opts) {
@@ -109,6 +118,7 @@ func (f filter) take(e Info, out *listResult) error {
 		return err
 	case !selected:
 		out.filtered++
+		return f.noteOtherFormat(e, out)
 	case e.Unreadable != nil:
 		return e.Unreadable
 	case f.tooRecent(e):
@@ -119,6 +129,19 @@ func (f filter) take(e Info, out *listResult) error {
 		out.files.add(e)
 	}
 	return nil
+}
+
+// noteOtherFormat remembers a file that only a detected extension leaves out.
+func (f filter) noteOtherFormat(e Info, out *listResult) error {
+	if !f.reportsOthers || e.Size == 0 {
+		return nil
+	}
+	f.extension = ""
+	selected, err := f.selects(e)
+	if selected {
+		out.otherFormats.add(e.Path)
+	}
+	return err
 }
 
 // tooRecent reports whether a file is younger than min_file_age_seconds.

@@ -72,6 +72,11 @@ func (c Connector) find(ctx context.Context, job plugin.Job, opts *option.Values
 		return nil, root, all, err
 	}
 	all, err = files.list(ctx, sys, root)
+	if err == nil {
+		if refused := c.refuseTableSource(ctx, job, opts, sys, root, all.table); refused != nil {
+			return nil, root, all, refused
+		}
+	}
 	return all.system(sys), root, all, c.unusable(opts, root, err)
 }
 
@@ -196,6 +201,7 @@ func (l *inspector) complete(s *plugin.Inspection, extension string) {
 	s.Block.Put("file_format_type", s.Format)
 	if extension != "" && !l.opts.Given("filename_extension") {
 		s.Block.Put("filename_extension", extension)
+		s.Omits = append(s.Omits, plugin.OmittedFiles)
 		s.Notes = append(s.Notes, advice.New("Only the files that end in %s are read. To read others, %s.",
 			advice.Plain(extension), advice.Set("filename_extension", "")))
 	}
@@ -203,6 +209,30 @@ func (l *inspector) complete(s *plugin.Inspection, extension string) {
 		if !l.opts.Given(o.Key) {
 			s.Block.Fields = append(s.Block.Fields, o)
 		}
+	}
+	addOmissions(s.Block, l.opts, s.Omits)
+}
+
+// addOmissions makes the readers of a block report what its detected options leave out, unless the user has decided that.
+func addOmissions(block *conf.Node, given *option.Values, kinds []plugin.Omission) {
+	if given.Given(plugin.ReportOmitted.Key) {
+		return
+	}
+	for _, kind := range kinds {
+		AddOmission(block, kind)
+	}
+}
+
+// AddOmission adds a kind to plugin.ReportOmitted in the block of a source.
+func AddOmission(block *conf.Node, kind plugin.Omission) {
+	var kinds []string
+	if listed := block.Get(plugin.ReportOmitted.Key); listed != nil {
+		for _, item := range listed.Value.Items {
+			kinds = append(kinds, item.Text)
+		}
+	}
+	if !slices.Contains(kinds, kind) {
+		block.Put(plugin.ReportOmitted.Key, append(kinds, kind))
 	}
 }
 

@@ -107,6 +107,7 @@ func merge(s *plugin.Inspection, f inspectedFile, first string) []*advice.Messag
 	}
 	s.Prefixed = slices.Concat(s.Prefixed, missing(s.Prefixed, f.Prefixed))
 	s.Nested = slices.Concat(s.Nested, missing(s.Nested, f.Nested))
+	s.Omits = slices.Concat(s.Omits, missing(s.Omits, f.Omits))
 	s.Partial = s.Partial || f.Partial
 	return notes
 }

@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
+	"seikan/engine/plugin"
 )
 
 // maxDepth is the maximum depth of directories. Deeper ones are assumed to be a cycle of links.
@@ -24,10 +25,29 @@ type listResult struct {
 	unfinished              []string // skipped files that are still being written
 	recent                  []string // skipped files that are younger than min_file_age_seconds
 	underscored             []string // skipped files that may be data in spite of the underscore
+	otherFormats            somePaths
+	hiddenFolders           somePaths   // skipped directories that may have data in spite of the underscore
+	table                   tableFolder // the first one whose log was seen
 
 	archives   *archives // nil unless they are read as directories
 	candidates []Info    // files that may be archives, while the listing is incomplete
 	entries    omittedEntries
+}
+
+// somePaths counts paths, and keeps the first ones.
+type somePaths struct {
+	n     int
+	first []string
+}
+
+func (s *somePaths) add(p string) {
+	if slices.Contains(s.first, p) {
+		return
+	}
+	s.n++
+	if len(s.first) < 10 {
+		s.first = append(s.first, p)
+	}
 }
 
 func (f listResult) bytes() int64 { return f.files.size }
@@ -76,7 +96,7 @@ func (f filter) listDirectory(ctx context.Context, sys System, root string, out 
 	if l, ok := sys.(Lister); ok && !f.shallow {
 		return l.Files(ctx, root, func(i Info) error { return f.below(root, i, out) })
 	}
-	return f.walk(ctx, sys, root, 0, out)
+	return f.walk(ctx, sys, root, root, 0, out)
 }
 
 // hidden reports whether a file or directory is never data: hidden ones, what Spark, Hive and Databricks keep beside
@@ -107,6 +127,16 @@ func (r *listResult) skipped() (found []report.Difference) {
 			Cause:  "files whose names start with _ are not read",
 			Remedy: "rename them if they have data, and otherwise move them out of the directory"})
 	}
+	if r.hiddenFolders.n > 0 {
+		found = append(found, report.Difference{Code: report.InputSkipped, Example: firstNames(r.hiddenFolders.first),
+			Cause:  "directories whose names start with _ are not read",
+			Remedy: "rename them if they have data, and otherwise move them out of the directory"})
+	}
+	if r.otherFormats.n > 0 {
+		found = append(found, report.Difference{Code: report.InputSkipped, Example: counted(r.otherFormats.n, r.otherFormats.first),
+			Cause:  "files of another format are not read",
+			Remedy: plugin.AcceptOmitted})
+	}
 	return slices.Concat(found, r.skippedUnfinished(), r.entries.differences())
 }
 
@@ -125,7 +155,7 @@ func counted(n int, first []string) string { return fmt.Sprintf("%d in all: %s",
 // firstNames lists paths in a warning.
 func firstNames(paths []string) string { return strings.Join(paths[:min(len(paths), 10)], ", ") }
 
-func (f filter) walk(ctx context.Context, sys System, dir string, depth int, out *listResult) error {
+func (f filter) walk(ctx context.Context, sys System, root, dir string, depth int, out *listResult) error {
 	if depth > maxDepth {
 		return fmt.Errorf("%s is nested deeper than %d directories; check for a loop of symbolic links", dir, maxDepth)
 	}
@@ -134,10 +164,14 @@ func (f filter) walk(ctx context.Context, sys System, dir string, depth int, out
 		return err
 	}
 	for _, e := range entries {
-		if !e.Dir {
+		switch {
+		case !e.Dir:
+			out.table.noteFile(root, e.Path)
 			err = f.file(e, out)
-		} else if !f.hides(path.Base(e.Path)) && !f.shallow {
-			err = f.walk(ctx, sys, e.Path, depth+1, out)
+		case f.hides(path.Base(e.Path)):
+			out.noteHiddenFolder(e.Path)
+		case !f.shallow:
+			err = f.walk(ctx, sys, root, e.Path, depth+1, out)
 		}
 		if err != nil {
 			return err
@@ -166,12 +200,33 @@ func (f filter) file(e Info, out *listResult) error {
 
 // below is file for one at any depth below root. Files in hidden directories do not count.
 func (f filter) below(root string, e Info, out *listResult) error {
+	outermost := ""
 	for dir := path.Dir(relative(root, e.Path)); dir != "." && dir != "/"; dir = path.Dir(dir) {
 		if f.hides(path.Base(dir)) {
-			return nil
+			outermost = dir
 		}
 	}
+	if outermost != "" {
+		out.noteHiddenFolder(path.Join(root, outermost))
+		return nil
+	}
+	out.table.noteFile(root, e.Path)
 	return f.file(e, out)
+}
+
+// workingFolders are the directories in which Hadoop, Hive, Impala and macOS keep what is not, or not yet, data.
+var workingFolders = []string{"_temporary", "_tmp", "_task_tmp", "_logs", "_impala_insert_staging", "_scratch", "__magic", "__MACOSX"}
+
+func (r *listResult) noteHiddenFolder(dir string) {
+	name := path.Base(dir)
+	if format := logFolders[name]; format != "" {
+		r.table.note(format, path.Dir(dir))
+		return
+	}
+	isWorking := slices.ContainsFunc(workingFolders, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+	if name[0] == '_' && !isWorking {
+		r.hiddenFolders.add(dir)
+	}
 }
 
 // cannotList has SeaTunnel's words for seatunnel.sh and the REST API, and plain ones for the other front ends.

@@ -5,6 +5,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"seikan/engine/foundation/report"
 )
 
 // nullPartition is Hive's name for the partition with null and empty strings.
@@ -33,4 +35,25 @@ func partitionValue(file, key string) (value string, ok bool) {
 		value = plain
 	}
 	return value, ok
+}
+
+// unreadPartitions returns a difference for each name of a k=v directory below the table's path that is no column.
+func (t *table) unreadPartitions() (found []report.Difference) {
+	if !t.readsAllPartitions {
+		return nil
+	}
+	for f := range t.found.files.all() {
+		if !strings.Contains(f.Path, "=") {
+			continue
+		}
+		for _, name := range partitionNames(relative(t.root, f.Path)) {
+			isKnown := slices.ContainsFunc(found, func(d report.Difference) bool { return d.Column == name })
+			if t.schema.Index(name) < 0 && !isKnown {
+				found = append(found, report.Difference{Code: report.ColumnOmitted, Column: name, Example: f.Path,
+					Cause:  "some files are in partition directories that the first file lacks, so their values are not read",
+					Remedy: "move all files into such directories, or read each layout separately"})
+			}
+		}
+	}
+	return found
 }

@@ -60,6 +60,9 @@ func (s *sink) applySaveModes(ctx context.Context, task plugin.Task) error {
 	if exists && !info.Dir {
 		return s.opts.Problem("path", "a directory", "%s is a file", s.dir)
 	}
+	if err := s.refuseTableTarget(ctx, exists); err != nil {
+		return err
+	}
 	if s.replaces != replacesNothing && strings.Contains(s.dir, "${") {
 		return s.opts.Problem("path", "a directory", "variable in %q has no value, so the directory to replace is unknown", s.dir)
 	}

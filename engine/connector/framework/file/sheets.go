@@ -84,6 +84,7 @@ func inferSheet(ctx context.Context, book plugin.File, spec *option.Spec, block,
 			block.Fields = append(block.Fields, o)
 		}
 	}
+	addOmissions(block, opts, r.Omits)
 	d, err := values.Declare(infer.Target{Strictness: given.Strictness})
 	schema.Set("fields", opts.Pos(), schemaconf.FieldsOf(d.Columns))
 	d.AddFormats(block)

@@ -38,6 +38,7 @@ type sink struct {
 	types            *typemap.Table // of the format; nil if it has none, or a catalog decides
 	chosen           nativeColumns
 	native           bool // env.types
+	guardsTables     bool // see tablefolder.go
 	upgraded         bool // all nodes can write native forms
 	warned           *plugin.WarnOnce
 	listable         *sync.Once // see warnIfUnlistable

@@ -29,6 +29,7 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 			Default: "csv", Doc: "Format of the files."},
 	}, c.Options, {
 		fileName,
+		plainFolder,
 		{Key: "custom_filename", Group: option.Writing, Type: option.Bool, Default: false, Doc: "Whether to use `file_name_expression` and `filename_time_format`. If false, binary files keep the names that they have in the source."},
 		{Key: "file_name_expression", Group: option.Writing, Type: option.String, OnlyWith: "custom_filename = true", Placeholders: []string{"now", "uuid", "transactionId"}, Default: transactionVar, Doc: "Name of the files without part number and suffix. Variables: `${now}`, `${uuid}`, `${transactionId}`. If there is a file of this name, it stays and the new one gets the next free number."},
 		{Key: "filename_time_format", Group: option.Writing, Type: option.String, OnlyWith: "custom_filename = true", Default: "yyyy.MM.dd", Doc: "Java date pattern for `${now}`."},
@@ -89,6 +90,7 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 				return nil, err
 			}
 			s.native, s.upgraded = job.NativeTypes, job.Has(release.FileForms)
+			s.guardsTables = guardsTables(job, opts)
 			if err := s.checkOneTransaction(job); err != nil {
 				return nil, err
 			}

@@ -155,7 +155,7 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 		return e, nil
 	}
 	for _, t := range s.tables {
-		task.ReportFor(t.schema.Table(), t.found.skipped()...)
+		task.ReportFor(t.schema.Table(), slices.Concat(t.found.skipped(), t.unreadPartitions())...)
 		if n := len(t.found.recent); n > 0 {
 			task.Log.Warn("files younger than min_file_age_seconds are not read", slog.Int("files", n), slog.String("first", firstNames(t.found.recent)))
 		}

@@ -23,6 +23,8 @@ func tableOptions(c *Connector) []option.Option {
 		compress.ArchiveOption(),
 		asDirectory,
 		NameColumn,
+		plugin.ReportOmitted,
+		plainFolder,
 		{Key: "enable_file_split", Group: option.Reading, Type: option.Bool, Default: true, NoEffect: "large files are always divided among the readers.", Doc: "Whether to split large files."},
 		{Key: "file_split_size", Group: option.Reading, Type: option.Long, NoEffect: "the parts depend on the size of all files and the number of readers.", Doc: "Bytes in a part of a file."},
 	}}

@@ -36,11 +36,13 @@ type table struct {
 	onlyNew  bool   // discovery_mode is new
 	onChange string // on_changed_file
 
-	partitioned bool           // parse_partition_from_path
-	partitions  []string       // columns taken from the path, in addition to those of the schema
-	nameColumn  string         // file_name_column
-	body        *record.Schema // columns taken from the files
-	schema      *record.Schema // all of them
+	partitioned bool     // parse_partition_from_path
+	partitions  []string // columns taken from the path, in addition to those of the schema
+	// readsAllPartitions indicates that the job wants a column for each partition directory.
+	readsAllPartitions bool
+	nameColumn         string         // file_name_column
+	body               *record.Schema // columns taken from the files
+	schema             *record.Schema // all of them
 }
 
 func (c Connector) newTable(ctx context.Context, run plugin.Job, opts *option.Values) (*table, error) {
@@ -95,6 +97,9 @@ func (c Connector) newTable(ctx context.Context, run plugin.Job, opts *option.Va
 		}
 		return nil, err
 	}
+	if err := c.refuseTableSource(ctx, run, opts, t.sys, t.root, t.found.table); err != nil {
+		return nil, err
+	}
 	declared, name, err := declaration(opts, t.found.files.len() == 0)
 	if err != nil {
 		return nil, err
@@ -137,6 +142,7 @@ func (t *table) columns(ctx context.Context, run plugin.Job, opts *option.Values
 		t.partitions = partitionNames(t.found.files.at(0).Path)
 	}
 	wanted := opts.List("read_columns")
+	t.readsAllPartitions = t.partitioned && wanted == nil
 	if t.nameColumn = opts.String(NameColumn.Key); t.nameColumn != "" && len(wanted) > 1 {
 		wanted = slices.DeleteFunc(slices.Clone(wanted), func(name string) bool { return name == t.nameColumn })
 	}

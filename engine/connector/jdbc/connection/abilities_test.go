@@ -28,7 +28,7 @@ func TestAbilitiesOfProducts(t *testing.T) {
 		jdbcurl.OpenGauss:   likePostgres,
 		jdbcurl.Greenplum:   likePostgres + "TableShaper",
 		jdbcurl.Redshift:    likePostgres + "TableShaper",
-		jdbcurl.MySQL: likeMySQL + native + "Server Granter ExactAssigner MisfitFinder RollbackChecker SnapshotOpener TableFitter " +
+		jdbcurl.MySQL: likeMySQL + native + "Server Granter ExactAssigner MisfitFinder RollbackChecker SnapshotOpener TableFitter LongKeyer " +
 			"Filterer Redefiner TriggerHider TypeSubstituter Widener",
 		jdbcurl.TiDB:      likeMySQL + "TableFitter",
 		jdbcurl.OceanBase: likeMySQL + "TableFitter",

@@ -32,6 +32,7 @@ type Abilities struct {
 	KeyDeclarer     KeyDeclarer
 	KeyDeferrer     KeyDeferrer
 	TableFitter     TableFitter
+	LongKeyer       LongKeyer
 	TableShaper     TableShaper
 	Commenter       Commenter
 	Widener         Widener
@@ -80,6 +81,7 @@ func Resolve(d Dialect) Abilities {
 	a.KeyDeclarer, _ = d.(KeyDeclarer)
 	a.KeyDeferrer, _ = d.(KeyDeferrer)
 	a.TableFitter, _ = d.(TableFitter)
+	a.LongKeyer, _ = d.(LongKeyer)
 	a.TableShaper, _ = d.(TableShaper)
 	a.Commenter, _ = d.(Commenter)
 	a.Widener, _ = d.(Widener)

@@ -45,6 +45,8 @@ type Native interface {
 	ForeignKeys(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]ForeignKey, error)
 	// Orphan reports whether a row was refused because the row that it refers to is missing.
 	Orphan(err error) bool
+	// HasChildren reports whether a row could not be deleted or changed because other rows refer to it.
+	HasChildren(err error) bool
 	// MoveTogether applies all moves at once and drops their staging tables, inside a transaction. Calling it again for those that are
 	// left after a failure does no harm.
 	MoveTogether(ctx context.Context, conn *sql.Conn, m Moves) error
@@ -52,6 +54,10 @@ type Native interface {
 	// Holds returns the condition that a column has exactly the value that it would store for parameter n, which is not null.
 	// Texts that a collation takes for equal differ. uses is how often the condition needs the argument.
 	Holds(column record.Column, n int) (condition string, uses int)
+	// Stores returns an expression for the text of what a column would store for parameter n, or "" if there is none. It fails or is null
+	// for a value that the column refuses. Booleans are 0 and 1, and arrays are JSON. Instants are local times: those of UTC if
+	// inUTC is set, and otherwise those of the session.
+	Stores(column record.Column, n int) (expression string, uses int, inUTC bool)
 	// OneRow returns what follows WHERE in an UPDATE or a DELETE of one of the rows that meet a condition. table is Target.Rows.
 	OneRow(table, condition string) string
 

@@ -56,6 +56,9 @@ type Traits struct {
 	AbortsOnError bool
 	// CheckAtOnce makes the rest of a transaction check deferred constraints after each statement. It is "" if nothing can.
 	CheckAtOnce string
+	// SuspendForeignKeys makes the following statements of a transaction ignore foreign keys and their actions, until
+	// ResumeForeignKeys. It is "" if nothing can. SuspendPrivilege says how a user gets the right to it.
+	SuspendForeignKeys, ResumeForeignKeys, SuspendPrivilege string
 	// TransactionalDDL says that CREATE and DROP can be rolled back.
 	TransactionalDDL bool
 	// OptionalForeignKeys says that a session may ignore the declared foreign keys. Native.ForeignKeys then lists none.

@@ -118,7 +118,7 @@ func fitLayout(t *dialect.Layout) (warnings []string) {
 		}
 		if index.Unique && slices.Max(keyWidths(t, columns)) > 0 { // a unique prefix would reject values that differ after it
 			index.Unique = false
-			warnings = append(warnings, fmt.Sprintf("index %s is created without UNIQUE: its values may exceed the %d bytes of a key in MySQL", index.Name, maxKeyBytes))
+			index.TooLongForUnique = true
 		}
 		if index.Unique {
 			whole = append(whole, columns...)

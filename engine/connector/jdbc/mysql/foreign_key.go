@@ -76,6 +76,12 @@ func (server) Orphan(err error) bool {
 	return errors.As(err, &e) && (e.Number == 1216 || e.Number == 1452)
 }
 
+// HasChildren implements dialect.Native.
+func (server) HasChildren(err error) bool {
+	var e *mysql.MySQLError
+	return errors.As(err, &e) && (e.Number == 1217 || e.Number == 1451)
+}
+
 // MoveTogether implements dialect.Native. DROP TABLE ends the transaction, so another one begins.
 func (d server) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Moves) (err error) {
 	if slices.ContainsFunc(m.ForeignKeys, func(k dialect.ForeignKey) bool { return k.From != dialect.Outside && k.To != dialect.Outside }) {

@@ -32,5 +32,38 @@ func (d server) Holds(c record.Column, n int) (condition string, uses int) {
 	return column + " = ?", 1
 }
 
+// numberPattern matches the texts that a numeric column takes. A cast would make a number of any text.
+const numberPattern = `'^ *[-+]?([0-9]+[.]?[0-9]*|[.][0-9]+)([eE][-+]?[0-9]+)? *$'`
+
+// Stores implements dialect.Native.
+func (d server) Stores(c record.Column, _ int) (expression string, uses int, inUTC bool) {
+	declared := parseType(c.Source)
+	number := func(value string) (string, int, bool) {
+		return "IF(CAST(? AS CHAR) REGEXP " + numberPattern + ", CONCAT(" + value + "), NULL)", 2, false
+	}
+	var value string
+	switch kind := declared.kind; {
+	case strings.HasSuffix(kind, "int"):
+		return number("CAST(? AS DECIMAL(65,0))")
+	case kind == "decimal":
+		return number(fmt.Sprintf("CAST(? AS DECIMAL(65,%d))", declared.scale))
+	case kind == "float", kind == "double":
+		return number("? + 0e0")
+	case kind == "datetime", kind == "timestamp":
+		value = fmt.Sprintf("CAST(? AS DATETIME(%d))", declared.scale)
+	case kind == "time":
+		value = fmt.Sprintf("CAST(? AS TIME(%d))", declared.scale)
+	case kind == "date", kind == "uuid", kind == "inet4", kind == "inet6":
+		value = "CAST(? AS " + kind + ")"
+	case kind == "char":
+		value = "RTRIM(CAST(? AS CHAR))"
+	case kind == "varchar", kind == "json", strings.HasSuffix(kind, "text"):
+		value = "CAST(? AS CHAR)"
+	default:
+		return "", 0, false
+	}
+	return "CONCAT(" + value + ")", 1, false
+}
+
 // OneRow implements dialect.Native.
 func (server) OneRow(_, condition string) string { return condition + " LIMIT 1" }

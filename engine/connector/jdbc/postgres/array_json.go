@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/record/textvalue"
 )
 
 // Names of array types as format_type returns them.
@@ -59,3 +60,47 @@ func arrayAsJSON(typ string) printer {
 		return dst, nil
 	}
 }
+
+// jsonAsArray converts a JSON list to the text form of an array of a type. Lists in it become dimensions, unless the elements are JSON.
+func jsonAsArray(typ string, print textvalue.Print) printer {
+	ofJSON := strings.HasPrefix(typ, "json")
+	var appendList func(dst, list []byte) ([]byte, error)
+	appendList = func(dst, list []byte) ([]byte, error) {
+		var elements []json.RawMessage
+		if err := json.Unmarshal(list, &elements); err != nil {
+			return dst, err
+		}
+		dst = append(dst, '{')
+		for i, element := range elements {
+			if i > 0 {
+				dst = append(dst, ',')
+			}
+			text := string(element)
+			var err error
+			switch {
+			case text == "null":
+				dst = append(dst, "NULL"...)
+			case element[0] == '[' && !ofJSON:
+				dst, err = appendList(dst, element)
+			default:
+				if element[0] == '"' && !ofJSON {
+					err = json.Unmarshal(element, &text)
+				}
+				dst = append(dst, `"`+escapeElement.Replace(text)+`"`...)
+			}
+			if err != nil {
+				return dst, err
+			}
+		}
+		return append(dst, '}'), nil
+	}
+	return func(dst []byte, col arrow.Array, row int) ([]byte, error) {
+		text := string(print(nil, col, row))
+		if !strings.HasPrefix(strings.TrimSpace(text), "[") || !json.Valid([]byte(text)) { // the server parses or refuses other texts
+			return append(dst, text...), nil
+		}
+		return appendList(dst, []byte(text))
+	}
+}
+
+var escapeElement = strings.NewReplacer(`\`, `\\`, `"`, `\"`)

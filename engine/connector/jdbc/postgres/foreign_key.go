@@ -48,6 +48,9 @@ func number(text string) int {
 // Orphan implements dialect.Native.
 func (server) Orphan(err error) bool { return pgCode(err) == "23503" }
 
+// HasChildren implements dialect.Native. The server has one code for both ends of a key.
+func (d server) HasChildren(err error) bool { return d.Orphan(err) }
+
 // MoveTogether implements dialect.Native. It needs no privilege beyond those for each table: the server checks foreign keys at the end of
 // a statement, so all tables are changed by one.
 func (d server) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Moves) error {

@@ -84,6 +84,9 @@ func (d family) Traits() dialect.Traits {
 	t := d.ANSI.Traits()
 	t.MaxName = 63 // NAMEDATALEN - 1; the server truncates longer names
 	t.AbortsOnError = true
+	t.SuspendForeignKeys = "SET LOCAL session_replication_role = replica"
+	t.ResumeForeignKeys = "SET LOCAL session_replication_role = DEFAULT"
+	t.SuspendPrivilege = "GRANT SET ON PARAMETER session_replication_role TO the job's user"
 	t.CheckAtOnce = "SET CONSTRAINTS ALL IMMEDIATE"
 	t.SetFunctions = "SELECT DISTINCT proname::text FROM pg_proc WHERE proretset"
 	t.TransactionalDDL = true

@@ -4,8 +4,10 @@ import (
 	"database/sql/driver"
 	"encoding/hex"
 	"fmt"
+	"math/big"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -138,6 +140,12 @@ func conversion(s *dialect.Target, i int) printer {
 	case from.LocalZone != nil && to.Type.Kind == record.String: // its rows have no offset
 		from.Type.Kind = record.Timestamp
 		return infallible(pgbinary.Printer(from.Type))
+	case from.Unit != 0 && kind == record.BigInt && strings.HasPrefix(to.Source, "interval"):
+		return durationAsInterval(from.Unit)
+	case kind == record.String && !from.Verbatim && strings.HasSuffix(to.Source, "[]"):
+		return jsonAsArray(to.Source, textvalue.Printer(from.Type, textvalue.Options{}))
+	case kind == record.Array && from.Type.Elem.Kind == record.Array && strings.HasSuffix(to.Source, "[]"):
+		return jsonAsArray(to.Source, textvalue.Printer(from.Type, textvalue.Options{}))
 	case kind == record.Float && to.Type.Kind == record.Double:
 		return func(dst []byte, col arrow.Array, row int) ([]byte, error) {
 			return strconv.AppendFloat(dst, float64(col.(*array.Float32).Value(row)), 'g', -1, 64), nil
@@ -171,6 +179,19 @@ func conversion(s *dialect.Target, i int) printer {
 		}
 	}
 	return nil
+}
+
+// durationAsInterval spells out the unit of a number, which the server would take for seconds.
+func durationAsInterval(unit time.Duration) printer {
+	return func(dst []byte, col arrow.Array, row int) ([]byte, error) {
+		n := col.(*array.Int64).Value(row)
+		nanos := new(big.Int).Mul(big.NewInt(n), big.NewInt(int64(unit)))
+		micros, rest := new(big.Int).QuoRem(nanos, big.NewInt(int64(time.Microsecond)), new(big.Int))
+		if rest.Sign() != 0 {
+			return dst, advice.Errorf("the duration of %d nanoseconds would be rounded in an interval; alter the column to bigint", advice.Value(n))
+		}
+		return append(micros.Append(dst, 10), " microseconds"...), nil
+	}
 }
 
 // withoutZeroFraction returns the text of a number without its point if it is whole.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 )
 
 // CreateStatements returns the statements that create the target table and its indexes on this server.
@@ -26,7 +27,14 @@ func (s *Table) CreateStatements(ctx context.Context, conn *sql.Conn) ([]string,
 	if err != nil {
 		return nil, err
 	}
-	s.reportAll(s.Report, append(lacking, s.poorerTypes(layout, nil)...)...)
+	keys, notUnique, err := typed.longKeys(ctx, conn, layout)
+	if err != nil {
+		return nil, err
+	}
+	for _, key := range keys {
+		layout.LongKeys = append(layout.LongKeys, key.constraint)
+	}
+	s.reportAll(s.Report, slices.Concat(lacking, notUnique, s.poorerTypes(layout, nil))...)
 	return typed.createStatements(ctx, conn, layout, nil)
 }
 
@@ -47,11 +55,41 @@ func (s *Table) createStatements(ctx context.Context, conn *sql.Conn, layout *di
 		return out, nil
 	}
 	suffix, err := d.Suffix(ctx, conn, s.Path)
-	out[0] += suffix
+	if !strings.HasPrefix(mergeParts(parts).options, defaultCollate) {
+		out[0] += suffix
+	}
 	if s.Input.Comment != "" {
 		out[0] += d.Comment(s.Input.Comment, true)
 	}
 	return out, err
+}
+
+const defaultCollate = "DEFAULT COLLATE "
+
+// longKeys returns the keys that keep overlong values unique, and a difference for each that the server cannot have.
+func (s *Table) longKeys(ctx context.Context, conn *sql.Conn, layout *dialect.Layout) (keys []addition, lacking []report.Difference, _ error) {
+	for _, index := range layout.Indexes {
+		if !index.TooLongForUnique {
+			continue
+		}
+		a := addition{about: "UNIQUE of index " + index.Name, index: true}
+		a.name = dialect.Shortened(index.Name+"_hash", s.Dialect.Traits().MaxName)
+		var columns string
+		if d := s.Dialect.Abilities().LongKeyer; d != nil {
+			var err error
+			if columns, err = d.LongKey(ctx, conn, index, s.Columns); err != nil {
+				return nil, nil, err
+			}
+		}
+		if columns == "" {
+			lacking = append(lacking, report.Difference{Code: report.ObjectOmitted, Remedy: shortenColumns,
+				Cause: fmt.Sprintf("index %s is created without UNIQUE: its values may exceed the size of a key", index.Name)})
+			continue
+		}
+		a.constraint = "UNIQUE KEY " + s.Dialect.Quote(a.name) + " (" + columns + ")"
+		keys = append(keys, a)
+	}
+	return keys, lacking, nil
 }
 
 // mergedParts are the parts of a design by their place in CREATE TABLE.
@@ -119,7 +157,7 @@ func (s *Table) declare(layout *dialect.Layout, parts []tablePart) []string {
 			after = append(after, s.createIndex(dialect.IndexName(d, s.Path.Table, index.Name), index))
 		}
 	}
-	lines = append(lines, merged.lines...)
+	lines = slices.Concat(lines, layout.LongKeys, merged.lines)
 
 	create := "CREATE TABLE " + table + " (\n  " + strings.Join(lines, ",\n  ") + "\n)" + spaced(merged.options)
 	usual := slices.Concat([]string{create}, merged.then, after, s.commentStatements())

@@ -72,7 +72,7 @@ type addition struct {
 }
 
 // newDesign returns the design of a table whose input has the types of its layout. lacking has the differences of the layout.
-func newDesign(s *Table, defined *Definitions, layout *dialect.Layout, lacking []report.Difference) *design {
+func newDesign(s *Table, defined *Definitions, known dialect.Collations, layout *dialect.Layout, lacking []report.Difference) *design {
 	g := &design{
 		table:   s,
 		defined: defined,
@@ -80,6 +80,8 @@ func newDesign(s *Table, defined *Definitions, layout *dialect.Layout, lacking [
 		layout:  layout,
 		native:  defined.Native(s),
 		flavor:  s.Dialect.Traits().Flavor,
+
+		collations: known,
 	}
 	g.leftOut = defined.leftOut(s)
 	if g.native {
@@ -134,6 +136,10 @@ func (g *design) addTableOptions() {
 	t := g.source
 	if t.KeyOption != "" {
 		g.parts = append(g.parts, tablePart{about: t.KeyOption, keyOption: t.KeyOption})
+	}
+	// With another character set, a column without a collation of its own could not have all characters.
+	if collation := g.collations.Nearest(t.Collation); g.native && strings.HasPrefix(collation, "utf8mb4_") {
+		g.parts = append(g.parts, tablePart{about: "the default collation", options: defaultCollate + collation})
 	}
 	if t.Options != "" {
 		g.parts = append(g.parts, tablePart{about: t.Options, options: t.Options, types: g.strictTypes()})

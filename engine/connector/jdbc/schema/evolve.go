@@ -3,6 +3,7 @@ package schema
 import (
 	"context"
 	"database/sql"
+	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
@@ -83,6 +84,9 @@ func (s *Table) widening(ctx context.Context, conn *sql.Conn, info *dialect.Tabl
 	if err != nil {
 		return nil, retry.Permanent(err)
 	}
+	if s.staysNumber(stored, step.Wanted.Column, wide.Type) {
+		typ = fmt.Sprintf("DECIMAL(%d,%d)", wide.Type.Precision, wide.Type.Scale)
+	}
 	if strings.EqualFold(strings.ReplaceAll(typ, " ", ""), strings.ReplaceAll(stored.Source, " ", "")) {
 		return nil, nil
 	}
@@ -136,4 +140,12 @@ func holdsMoreThanItsType(stored, in record.Column) bool {
 		return hasFixedText(in) && stored.Length != nil && *stored.Length >= fixedLengths[in.Content]
 	}
 	return stored.Type.Kind.Integer() && in.Type.Kind == record.Boolean
+}
+
+// staysNumber reports whether a column of numbers keeps its old and its new values exactly, although a new column of the type for
+// both would be one of texts.
+func (s *Table) staysNumber(stored, in record.Column, wide record.Type) bool {
+	digits := s.Dialect.Traits().NumberDigits
+	storesNumbers := stored.Type.Kind.Numeric() && !strings.Contains(strings.ToUpper(stored.Source), "TEXT")
+	return storesNumbers && wide.Kind == record.Decimal && in.Type.Kind == record.Decimal && in.Type.Precision <= digits
 }

@@ -29,7 +29,14 @@ func (s *Table) design(ctx context.Context, conn *sql.Conn, defined *Definitions
 	if s, err = defined.withKeys(s).withTypesOf(ctx, conn); err != nil {
 		return nil, err
 	}
-	return s.designWith(known, defined)
+	g, err := s.designWith(known, defined)
+	if err != nil || g.native || !s.CreatesIndexes {
+		return g, err
+	}
+	keys, lacking, err := s.longKeys(ctx, conn, g.layout)
+	g.indexes = append(g.indexes, keys...)
+	g.leftOut = append(g.leftOut, lacking...)
+	return g, err
 }
 
 // designWith returns the design for a server that has some collations, and the types of the table's input.
@@ -39,9 +46,7 @@ func (s *Table) designWith(known dialect.Collations, defined *Definitions) (*des
 	if err != nil {
 		return nil, err
 	}
-	g := newDesign(s, defined, layout, lacking)
-	g.collations = known
-	return g, nil
+	return newDesign(s, defined, known, layout, lacking), nil
 }
 
 // keyCharacters is the length that the texts of a foreign key share in MySQL if they have none. It leaves room for

@@ -88,8 +88,7 @@ func (s *Table) layout(known dialect.Collations) (_ *dialect.Layout, lacking []r
 	}
 	if d := s.Dialect.Abilities().TableFitter; d != nil {
 		for _, cause := range d.Fit(out) {
-			const remedy = "create the table with shorter columns first, or set their type with DefineSinkType"
-			lacking = append(lacking, report.Difference{Code: report.ObjectOmitted, Cause: cause, Remedy: remedy})
+			lacking = append(lacking, report.Difference{Code: report.ObjectOmitted, Cause: cause, Remedy: shortenColumns})
 		}
 	}
 	return out, lacking, nil
@@ -135,3 +134,5 @@ func (s *Table) columnType(i int) (string, error) {
 func hasColumn(k record.ConstraintKey, name string) bool {
 	return slices.ContainsFunc(k.Columns, func(c record.KeyColumn) bool { return c.Name == name })
 }
+
+const shortenColumns = "create the table with shorter columns first, or set their type with DefineSinkType"

@@ -15,16 +15,25 @@ import (
 func (w *tableWriter) cells(b *record.Batch, columns []int) ([]dialect.Cell, error) {
 	out := make([]dialect.Cell, len(columns))
 	for i, c := range columns {
-		bind, err := w.s.Dialect.Binder(b.Schema.Columns[c].Type)
+		bind, err := w.s.binder(b.Schema, c)
 		if err != nil {
-			return nil, retry.Permanent(advice.Errorf("column %s: %w", advice.Column(b.Schema.Columns[c].Name), err))
-		}
-		if own := w.s.Dialect.BindColumn(&w.s.Target, c); own != nil {
-			bind = own
+			return nil, err
 		}
 		out[i] = bind(b.Data.Column(c))
 	}
 	return out, nil
+}
+
+// binder returns how the values of an input column are passed to the server.
+func (s *sink) binder(input *record.Schema, column int) (func(arrow.Array) dialect.Cell, error) {
+	bind, err := s.Dialect.Binder(input.Columns[column].Type)
+	if err != nil {
+		return nil, retry.Permanent(advice.Errorf("column %s: %w", advice.Column(input.Columns[column].Name), err))
+	}
+	if own := s.Dialect.BindColumn(&s.Target, column); own != nil {
+		return own, nil
+	}
+	return bind, nil
 }
 
 // values returns some columns of a row as arguments.

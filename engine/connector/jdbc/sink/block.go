@@ -16,13 +16,15 @@ type block struct {
 	byInput map[string]*sink
 	source  *source.Source // the plugin.Job.Source if it is a Jdbc source, or nil
 	// defining has the definitions for create_constraints: it reads the tables of plugin.Job.Origin. It may be nil.
-	defining  *source.Source
-	whole     bool // it reads the tables that match a pattern
-	streaming bool // rows cannot wait for the end of the job
-	mirror    bool // see plugin.Job
-	captured  bool // see plugin.Job
-	renames   bool // see RenamesTarget
-	rejects   bool // env.dirty allows rejected rows
+	defining    *source.Source
+	whole       bool // it reads the tables that match a pattern
+	streaming   bool // rows cannot wait for the end of the job
+	mirror      bool // see plugin.Job
+	captured    bool // see plugin.Job
+	unordered   bool // see plugin.Job
+	hasCascades bool // see plugin.Job
+	renames     bool // see RenamesTarget
+	rejects     bool // env.dirty allows rejected rows
 
 	recordsLoads  bool // see recordsLoad
 	emptiesLinked bool // see mayEmptyFirst
@@ -50,14 +52,16 @@ func (s *sink) join(job plugin.Job, migrator schema.Migrator) {
 		s.block = previous.block
 	} else {
 		s.block = &block{
-			migrator:  migrator,
-			byInput:   map[string]*sink{},
-			replaced:  map[string]int64{},
-			streaming: job.Streaming || job.Consumed,
-			mirror:    job.Mirror,
-			captured:  job.Captured,
-			renames:   job.Mirror && job.Has(release.MirroredRenames),
-			rejects:   job.AllowsRejected,
+			migrator:    migrator,
+			byInput:     map[string]*sink{},
+			replaced:    map[string]int64{},
+			streaming:   job.Streaming || job.Consumed,
+			mirror:      job.Mirror,
+			captured:    job.Captured,
+			unordered:   job.Unordered,
+			hasCascades: job.HasCascades,
+			renames:     job.Mirror && job.Has(release.MirroredRenames),
+			rejects:     job.AllowsRejected,
 
 			startsOver:    startsOver(job),
 			recordsLoads:  !job.Streaming && job.Has(release.TargetRecords),

@@ -74,7 +74,7 @@ func (w *tableWriter) insert(ctx context.Context) error {
 	pieces := w.exactPieces(w.inserts, put)
 	w.inserts = w.inserts[:0]
 	for {
-		err := w.insertPieces(ctx, pieces)
+		err := w.unchecked(ctx, uncheckedPuts, func() error { return w.insertPieces(ctx, pieces) })
 		if err != nil || len(w.collisions) == 0 {
 			return err
 		}

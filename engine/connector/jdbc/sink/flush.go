@@ -38,6 +38,9 @@ func (w *writer) commitWaiting(ctx context.Context) (grows bool, err error) {
 	if err := w.prepareWaiting(ctx); err != nil {
 		return false, err
 	}
+	if w.changes && !w.first.singleTransaction {
+		w.probeRows(ctx)
+	}
 	if err := w.beginLong(ctx); err != nil {
 		return false, err
 	}
@@ -88,13 +91,16 @@ func (w *writer) prepareWaiting(ctx context.Context) error {
 	for _, t := range w.waiting {
 		t.findInserted(ctx)
 	}
-	if !w.changes {
+	if !w.changes && !w.first.block.unordered {
 		return nil
 	}
 	if err := w.guardDeletes(ctx); err != nil {
 		return err
 	}
-	return w.tie(ctx)
+	if err := w.tie(ctx); err != nil {
+		return err
+	}
+	return w.suspendCascades(ctx)
 }
 
 // openTables adapts the waiting tables to their definitions, and creates their staging tables.

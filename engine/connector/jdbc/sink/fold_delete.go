@@ -45,7 +45,7 @@ func (w *tableWriter) removeInBulk(ctx context.Context, rows []dialect.Piece) (b
 	if err := w.savepoint(ctx); err != nil {
 		return false, err
 	}
-	err = table.Remove(ctx, rows, w.refuse)
+	err = w.unchecked(ctx, uncheckedDeletes, func() error { return table.Remove(ctx, rows, w.refuse) })
 	switch {
 	case err == nil:
 		return true, nil

@@ -40,7 +40,7 @@ func (s *sink) misreadTest(i int, stored *record.Column) *narrowColumn {
 		c.exact = isOwnPosition(stored.Source)
 	case kind == record.Bytes && strings.HasPrefix(in.Source, "bit(") && textType.MatchString(stored.Source):
 	case strings.HasPrefix(in.Source, "interval") && kind == record.String && stored.Type.Kind.Integer():
-	case kind.Numeric() && strings.HasPrefix(stored.Source, "interval"): // right if the unit is the second
+	case kind.Numeric() && in.Unit == 0 && strings.HasPrefix(stored.Source, "interval"): // right if the unit is the second
 		c.allowed = s.rounding != plugin.RoundReject
 	case kind == record.String && stored.Source == "bytea": // a backslash begins an escape
 		c.exact = fit.TextTest(func(text []byte) bool { return bytes.IndexByte(text, '\\') < 0 }).OnStrings()

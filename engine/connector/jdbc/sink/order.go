@@ -78,6 +78,7 @@ func (w *writer) tieForeignKeys(keys []dialect.ForeignKey) map[*tableWriter][]*t
 		w.joinLinks(parent, child)
 		child.refers = true
 		parent.referenced = true
+		parent.cascadesInJob = parent.cascadesInJob || k.ActsOnDelete()
 		parents[child] = append(parents[child], parent)
 	}
 	return parents

@@ -28,6 +28,10 @@ const (
 	unfold
 	// reloadForeignKeys looks for foreign keys that the target has got since the writer read them.
 	reloadForeignKeys
+	// uncheckedPuts inserts and updates without checking foreign keys, see unchecked.go.
+	uncheckedPuts
+	// uncheckedDeletes also deletes that way.
+	uncheckedDeletes
 	// sourceOrder writes the changes of tied tables one at a time, in the order of the source, see order.go.
 	sourceOrder
 	// savepointPerStatement lets a transaction continue after a refused row, where any error aborts it.
@@ -59,6 +63,7 @@ type tableFacts struct {
 	folded        bool // the failed statement wrote folded rows
 	changes       bool // the order of the rows matters
 	tied          bool // foreign keys or a common target tie the table to others, or to itself
+	unordered     bool // the changes of tied tables arrive in any order, and the session may turn off foreign keys
 	transactional bool // the database can roll back
 	abortsOnError bool // a failed statement aborts the transaction
 	keysApart     int  // number of keys that were refused while folded
@@ -106,7 +111,9 @@ func (s strategy) helps(f failure, table tableFacts) bool {
 	case unfold:
 		return f == keysConflated
 	case reloadForeignKeys:
-		return f == orphanRow && table.changes && !table.tied
+		return f == orphanRow && (table.changes || table.unordered) && !table.tied
+	case uncheckedPuts, uncheckedDeletes:
+		return (f == orphanRow || f == orphanTransaction) && table.unordered && table.tied
 	case sourceOrder:
 		return (f == orphanRow || f == duplicateRow) && table.changes && table.tied
 	case savepointPerStatement:
@@ -119,7 +126,7 @@ func (s strategy) helps(f failure, table tableFacts) bool {
 // needsNewTransaction reports whether the strategy changes where rows go or how tables are grouped. For the others,
 // it is enough to roll back the rows of one unit.
 func (s strategy) needsNewTransaction() bool {
-	return s == holdRows || s == reloadForeignKeys || s == sourceOrder
+	return s == holdRows || s == reloadForeignKeys || s == sourceOrder || s == uncheckedPuts || s == uncheckedDeletes
 }
 
 // strategyChange is the error that ends an attempt, so that its rows are written again with another strategy. It does
@@ -148,8 +155,9 @@ func (w *tableWriter) escalate(f failure, cause error) error {
 
 // escalateRefusal is escalate for an error of the kind dialect.RejectedRow.
 func (w *tableWriter) escalateRefusal(refused error) error {
+	native := w.d.Abilities().Native
 	switch {
-	case isOrphan(w.d, refused):
+	case isOrphan(w.d, refused), w.s.block.unordered && native != nil && native.HasChildren(refused):
 		return w.escalate(orphanRow, refused)
 	case w.d.Duplicate(refused):
 		return w.escalate(duplicateRow, refused)
@@ -164,6 +172,7 @@ func (w *tableWriter) facts() tableFacts {
 		folded:        w.fold.active,
 		changes:       w.changes && slices.ContainsFunc(w.pending, isChanges), // pending may be only one step
 		tied:          w.link != nil,
+		unordered:     w.s.block.unordered && w.d.Traits().SuspendForeignKeys != "",
 		transactional: w.d.Begin() != "",
 		abortsOnError: w.d.Traits().AbortsOnError,
 		keysApart:     len(w.fold.apart),

@@ -67,10 +67,10 @@ func TestNextStrategy(t *testing.T) {
 // allFacts returns every combination of facts with a number of keys that are set apart.
 func allFacts(keysApart int) []tableFacts {
 	var all []tableFacts
-	for bits := range 1 << 7 {
+	for bits := range 1 << 8 {
 		bit := func(n int) bool { return bits&(1<<n) != 0 }
 		all = append(all, tableFacts{mayHold: bit(0), hasHolder: bit(1), folded: bit(2), changes: bit(3), tied: bit(4),
-			transactional: bit(5), abortsOnError: bit(6), keysApart: keysApart})
+			transactional: bit(5), abortsOnError: bit(6), unordered: bit(7), keysApart: keysApart})
 	}
 	return all
 }

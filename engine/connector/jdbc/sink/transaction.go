@@ -116,6 +116,8 @@ func (tx *transaction) adopt(ctx context.Context, change *strategyChange) error 
 		t.strategies.add(reloadForeignKeys)
 		w.tied = false
 		return w.tie(ctx)
+	case uncheckedPuts, uncheckedDeletes:
+		return w.uncheck(ctx, t, change.next)
 	case sourceOrder:
 		for _, other := range tx.tables {
 			if other.link == t.link {
@@ -128,7 +130,7 @@ func (tx *transaction) adopt(ctx context.Context, change *strategyChange) error 
 	return nil
 }
 
-// holdOrphans adopts holdRows if a foreign key has failed the transaction, and reports whether a table did. failed is
+// holdOrphans adopts holdRows or an unchecked strategy if a foreign key has failed the transaction, and reports whether a table did. failed is
 // nil for a deferred key, which fails at COMMIT: then every table may have the orphan.
 func (tx *transaction) holdOrphans(ctx context.Context, failed *tableWriter, cause error) (bool, error) {
 	if !isOrphan(tx.w.d, cause) {
@@ -140,10 +142,16 @@ func (tx *transaction) holdOrphans(ctx context.Context, failed *tableWriter, cau
 	}
 	adopted := false
 	for _, t := range suspects {
-		if nextStrategy(t.strategies, orphanTransaction, t.facts()) != holdRows {
+		var err error
+		switch next := nextStrategy(t.strategies, orphanTransaction, t.facts()); next {
+		case holdRows:
+			err = tx.w.hold(ctx, t, failed != nil)
+		case uncheckedPuts, uncheckedDeletes:
+			err = tx.w.uncheck(ctx, t, next)
+		default:
 			continue
 		}
-		if err := tx.w.hold(ctx, t, failed != nil); err != nil {
+		if err != nil {
 			return false, err
 		}
 		adopted = true

@@ -65,7 +65,7 @@ func (s *sink) rekeyed(b *record.Batch) *record.Batch {
 // updateRow updates the row with the key of a row of b, if there is one. Its unchanged columns are left out.
 func (w *tableWriter) updateRow(ctx context.Context, b *record.Batch, row int) error {
 	w.result = nil
-	if err := w.assignRow(ctx, b, row); err != nil {
+	if err := w.unchecked(ctx, uncheckedPuts, func() error { return w.assignRow(ctx, b, row) }); err != nil {
 		return err
 	}
 	return w.checkUpdated(ctx, b, row)

@@ -4,8 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/record"
 )
 
@@ -17,88 +20,57 @@ type userStatement struct {
 
 // parseUserStatement finds the parameters, ? or :column, outside strings, quoted names and comments.
 func parseUserStatement(d dialect.Dialect, query string, input *record.Schema) (*userStatement, error) {
-	backslashes := d.Traits().BackslashEscapes
 	numbered := d.Parameter(1) != "?"
-	out, err := splitStatement(query, input, backslashes, numbered)
-	if err != nil && backslashes { // the server may have NO_BACKSLASH_ESCAPES
-		if plain, err := splitStatement(query, input, false, numbered); err == nil {
-			return plain, nil
+	flavor := d.Traits().Flavor
+	if d.Traits().BackslashEscapes {
+		flavor = sqltext.MySQL
+	}
+	out, err := splitStatement(query, sqltext.Scan(query, flavor), input, numbered)
+	if err != nil && flavor == sqltext.MySQL { // the server may have NO_BACKSLASH_ESCAPES
+		plain := strings.ReplaceAll(query, `\`, " ")
+		if out, err := splitStatement(query, sqltext.Scan(plain, flavor), input, numbered); err == nil {
+			return out, nil
 		}
 	}
 	return out, err
 }
 
-// closingQuote returns the index of the quote that ends the string or name at the start of text, or -1.
-func closingQuote(text string, backslashes bool) int {
-	for i := 1; i < len(text); i++ {
-		switch {
-		case text[i] == '\\' && backslashes, text[i] == text[0] && i+1 < len(text) && text[i+1] == text[0]:
-			i++
-		case text[i] == text[0]:
-			return i
-		}
-	}
-	return -1
-}
-
-// splitStatement is parseUserStatement for one syntax. A database with numbered parameters may have the operator ?, which JDBC writes as ??,
-// and strings with escapes, E'…'.
-func splitStatement(query string, input *record.Schema, backslashes, numbered bool) (*userStatement, error) {
+// splitStatement is parseUserStatement for the tokens of a query. A database with numbered parameters may have the operator ?, which JDBC
+// writes as ??.
+func splitStatement(query string, tokens sqltext.Tokens, input *record.Schema, numbered bool) (*userStatement, error) {
 	out := &userStatement{}
 	var marks, names int
-	start, i := 0, 0
-	for i < len(query) {
-		c := query[i]
+	piece, copied := "", 0 // the text since the last parameter is piece + query[copied:]
+	parameter := func(column, from, to int) {
+		out.pieces = append(out.pieces, piece+query[copied:from])
+		out.columns = append(out.columns, column)
+		piece, copied = "", to
+	}
+	for i := 0; i < len(tokens); i++ {
+		t, next := tokens[i], tokens.At(i+1)
+		if next.Start != t.End {
+			next = sqltext.Token{}
+		}
 		switch {
-		case c == '\'' || c == '"' || c == '`':
-			escaped := numbered && c == '\'' && endsWithEscapePrefix(query[:i])
-			end := closingQuote(query[i:], escaped || (backslashes && c != '`'))
-			if end < 0 {
-				return nil, fmt.Errorf("the %c at character %d is never closed", c, i+1)
-			}
-			i += end + 1
-		case strings.HasPrefix(query[i:], "--"):
-			if end := strings.IndexByte(query[i:], '\n'); end >= 0 {
-				i += end + 1
-			} else {
-				i = len(query)
-			}
-		case strings.HasPrefix(query[i:], "/*"):
-			end := strings.Index(query[i:], "*/")
-			if end < 0 {
-				return nil, fmt.Errorf("the comment at character %d is never closed", i+1)
-			}
-			i += end + 2
-		case numbered && strings.HasPrefix(query[i:], "??"):
-			query = query[:i] + query[i+1:]
+		case t.Is("'", `"`, "`"):
+			return nil, fmt.Errorf("the %s at character %d is never closed", t.Text, t.Start+1)
+		case t.Is("/") && next.Is("*"):
+			return nil, fmt.Errorf("the comment at character %d is never closed", t.Start+1)
+		case t.Is("?") && next.Is("?") && numbered:
+			piece, copied = piece+query[copied:t.End], next.End
 			i++
-		case c == '?':
+		case t.Is("?") && marks == len(input.Columns):
+			return nil, fmt.Errorf("has more ? than the input has columns (%d: %s)", len(input.Columns), strings.Join(input.Names(), ", "))
+		case t.Is("?"):
+			parameter(marks, t.Start, t.End)
 			marks++
-			if marks > len(input.Columns) {
-				return nil, fmt.Errorf("has more ? than the input has columns (%d: %s)", len(input.Columns), strings.Join(input.Names(), ", "))
-			}
-			out.pieces = append(out.pieces, query[start:i])
-			out.columns = append(out.columns, marks-1)
-			i++
-			start = i
-		case strings.HasPrefix(query[i:], "::"): // a cast
-			i += 2
-		case c == ':' && i+1 < len(query) && isWordByte(query[i+1]):
-			end := i + 1
-			for end < len(query) && isWordByte(query[end]) {
-				end++
-			}
-			name := query[i+1 : end]
-			column := input.Index(name)
+		case t.Is(":") && isName(next.Text):
+			column := input.Index(next.Text)
 			if column < 0 {
-				return nil, fmt.Errorf("the input has no column %q for :%s; it has %s", name, name, strings.Join(input.Names(), ", "))
+				return nil, fmt.Errorf("the input has no column %q for :%[1]s; it has %s", next.Text, strings.Join(input.Names(), ", "))
 			}
+			parameter(column, t.Start, next.End)
 			names++
-			out.pieces = append(out.pieces, query[start:i])
-			out.columns = append(out.columns, column)
-			i, start = end, end
-		default:
-			i++
 		}
 	}
 	switch {
@@ -107,20 +79,13 @@ func splitStatement(query string, input *record.Schema, backslashes, numbered bo
 	case names == 0 && marks != len(input.Columns):
 		return nil, fmt.Errorf("has %d ? for the %d columns %s; use :column to omit some", marks, len(input.Columns), strings.Join(input.Names(), ", "))
 	}
-	out.pieces = append(out.pieces, query[start:])
+	out.pieces = append(out.pieces, piece+query[copied:])
 	return out, nil
 }
 
-// endsWithEscapePrefix reports whether a text ends with the word E, which begins a string with escapes.
-func endsWithEscapePrefix(text string) bool {
-	n := len(text)
-	return n > 0 && (text[n-1] == 'E' || text[n-1] == 'e') && (n == 1 || !isWordByte(text[n-2]))
-}
-
-func isWordByte(c byte) bool {
-	isDigit := c >= '0' && c <= '9'
-	isLetter := (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
-	return c == '_' || isDigit || isLetter || c >= 0x80
+func isName(token string) bool {
+	first, _ := utf8.DecodeRuneInString(token)
+	return first == '_' || unicode.IsLetter(first) || unicode.IsDigit(first)
 }
 
 // text returns the statement with the placeholders of the dialect.

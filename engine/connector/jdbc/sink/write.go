@@ -188,6 +188,9 @@ func (w *tableWriter) endRun(ctx context.Context, b *record.Batch, v verb) error
 
 // writeRun writes rows with statements of one kind, each for as many rows as possible.
 func (w *tableWriter) writeRun(ctx context.Context, b *record.Batch, v verb, rows []int) error {
+	if s := uncheckedStrategy(v); w.strategies.has(s) && !w.isUnchecked {
+		return w.unchecked(ctx, s, func() error { return w.writeRun(ctx, b, v, rows) })
+	}
 	binding, err := w.bind(b, v)
 	if err != nil {
 		return err

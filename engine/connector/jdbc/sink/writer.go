@@ -27,6 +27,10 @@ const (
 // stays open between calls: with SQLite's single write lock, all other writers would wait for this writer's input.
 // The exception is single_transaction, which allows only one writer.
 type writer struct {
+	probeBudget probeBudget // see drift.go
+	suspends    bool        // see maySuspend
+	probes      int
+
 	*session
 	first     *sink // see joined
 	sinks     []*sink

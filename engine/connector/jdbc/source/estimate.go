@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
@@ -34,7 +35,7 @@ func (s *Source) EstimateRows(ctx context.Context, tables []string) (_ map[strin
 			continue
 		}
 		if rows < countedBelow {
-			count := "SELECT COUNT(*) FROM " + s.dialect.Table(t.path)
+			count := t.countFrom() + s.dialect.Table(t.path)
 			if err := conn.QueryRowContext(ctx, count).Scan(&rows); err != nil {
 				return estimates, dialect.Failed(s.dialect, err, count)
 			}
@@ -54,7 +55,7 @@ func (s *Source) CountTable(ctx context.Context, table string) (rows int64, _ er
 	if err != nil {
 		return 0, err
 	}
-	count := "SELECT COUNT(*) FROM " + t.from
+	count := t.countFrom() + t.from
 	err = dialect.Failed(s.dialect, conn.QueryRowContext(ctx, count).Scan(&rows), count)
 	return rows, errors.Join(err, connection.Release(conn, err == nil), db.Close())
 }
@@ -94,4 +95,12 @@ func (e *enumerator) findSmall(ctx context.Context) error {
 		e.small[tables[i]] = rows
 	}
 	return nil
+}
+
+// countFrom begins a statement that counts rows. For COUNT(*), SQLite would take an index whose collation it lacks.
+func (t *table) countFrom() string {
+	if slices.ContainsFunc(t.schema.Columns, func(c record.Column) bool { return c.Native.OwnCollation }) {
+		return "SELECT COUNT(1) FROM "
+	}
+	return "SELECT COUNT(*) FROM "
 }

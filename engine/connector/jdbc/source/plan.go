@@ -163,7 +163,7 @@ func (p *planner) count(ctx context.Context) (int64, error) {
 		}
 	}
 	var n int64
-	statement := "SELECT COUNT(*) FROM " + p.table.from
+	statement := p.table.countFrom() + p.table.from
 	if err := p.conn.QueryRowContext(ctx, statement).Scan(&n); err != nil {
 		return 0, dialect.Failed(p.dialect, err, statement)
 	}

@@ -44,6 +44,9 @@ func (files) Orphan(err error) bool {
 	return errors.As(err, &e) && e.Code() == sqlite3.SQLITE_CONSTRAINT_FOREIGNKEY
 }
 
+// HasChildren implements dialect.Native. SQLite has one code for both ends of a key.
+func (d files) HasChildren(err error) bool { return d.Orphan(err) }
+
 // unlinked returns a CREATE TABLE statement without its foreign keys. A name without a constraint is valid in the place of each.
 func unlinked(statement string) string {
 	t, _ := sqltext.ParseTable(statement, sqltext.SQLite)

@@ -57,7 +57,8 @@ FROM sqlite_schema s WHERE name = ? AND type = 'table'`
 	}
 	for i := 0; collates && i < len(s.Columns); i++ {
 		var err error
-		if s.Columns[i].Native.Collation, err = d.collation(ctx, conn, table, s.Columns[i].Name); err != nil {
+		native := &s.Columns[i].Native
+		if native.Collation, native.OwnCollation, err = d.collation(ctx, conn, table, s.Columns[i].Name); err != nil {
 			return err
 		}
 	}
@@ -66,7 +67,7 @@ FROM sqlite_schema s WHERE name = ? AND type = 'table'`
 
 // collation returns NOCASE, RTRIM or "" for a column. No pragma tells it, but the column of a UNION compares like that of its first
 // SELECT. It is "" if a unique index has another one, because created indexes get that of the column.
-func (d files) collation(ctx context.Context, conn *sql.Conn, table, column string) (name string, err error) {
+func (d files) collation(ctx context.Context, conn *sql.Conn, table, column string) (name string, isOwn bool, err error) {
 	ask := `SELECT found FROM (SELECT CASE WHEN c = 'A' THEN 'NOCASE' WHEN c = 'a ' THEN 'RTRIM' ELSE '' END AS found
   FROM (SELECT ` + d.Quote(column) + ` AS c FROM ` + d.Quote(table) + ` WHERE 0 UNION ALL SELECT 'a' LIMIT 1))
 WHERE NOT EXISTS (SELECT 1 FROM pragma_index_list(?) i, pragma_index_xinfo(i.name) x WHERE i."unique" AND x.key AND x.name = ? AND upper(x.coll) <> found)`
@@ -75,7 +76,7 @@ WHERE NOT EXISTS (SELECT 1 FROM pragma_index_list(?) i, pragma_index_xinfo(i.nam
 		return false
 	})
 	if err != nil && strings.Contains(err.Error(), "no such collation sequence") { // one that an application defines
-		return "", nil
+		return "", true, nil
 	}
-	return name, err
+	return name, false, err
 }

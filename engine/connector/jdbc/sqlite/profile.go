@@ -184,6 +184,8 @@ func (p *profile) widerType() (_ record.Type, found bool) {
 		t.Kind = record.Timestamp
 	}
 	switch {
+	case t.Kind.Integer() && p.blobs && !p.texts && !p.hasNumbers(): // POINT contains INT
+		return record.Of(record.Bytes), true
 	case p.binary: // a number or a time has no bytes, and a text that is not UTF-8 is damaged
 		return record.Of(record.Bytes), t.Kind == record.String && p.blobs && !p.hasNumbers()
 	case (t.Kind.Integer() || t.Kind == record.Boolean) && p.within(record.BigInt):

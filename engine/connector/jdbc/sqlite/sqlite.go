@@ -206,8 +206,16 @@ func (files) Selected(expr string, c record.Column) string {
 	return expr
 }
 
-func (files) Ascending(expr string, _ record.Column, exact bool) string {
-	if exact {
+// Compared orders the values of a column whose collation is unknown as Ascending does.
+func (d files) Compared(n int, c record.Column) string {
+	if c.Native.OwnCollation {
+		return d.Parameter(n) + " COLLATE BINARY"
+	}
+	return d.Parameter(n)
+}
+
+func (files) Ascending(expr string, c record.Column, exact bool) string {
+	if exact || c.Native.OwnCollation {
 		return expr + " COLLATE BINARY"
 	}
 	return expr

@@ -3,6 +3,8 @@ package orc
 import (
 	"testing"
 	"time"
+
+	"seikan/engine/format/codec/julian"
 )
 
 func TestJulianDaysKeepTheirNames(t *testing.T) {
@@ -14,7 +16,7 @@ func TestJulianDaysKeepTheirNames(t *testing.T) {
 		0:       "1970-01-01",
 		-141459: "1582-09-03",
 	} {
-		if got := time.Unix(gregorian(day)*86400, 0).UTC().Format("2006-01-02"); got != want {
+		if got := time.Unix(julian.ToGregorian(day)*86400, 0).UTC().Format("2006-01-02"); got != want {
 			t.Errorf("day %d is %s, want %s", day, got, want)
 		}
 	}

@@ -9,6 +9,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
+
+	"seikan/engine/format/codec/julian"
 )
 
 type streamKey struct {
@@ -275,10 +277,10 @@ func (d *integers[T]) read(n int, parent []bool) (arrow.Array, error) {
 	}
 	if d.calendar != Gregorian {
 		for i, x := range v {
-			if x < firstGregorian && d.calendar == UnknownCalendar {
+			if x < julian.FirstGregorian && d.calendar == UnknownCalendar {
 				return nil, ErrCalendar
 			}
-			v[i] = gregorian(x)
+			v[i] = julian.ToGregorian(x)
 			if v[i] != x {
 				d.reader.shifted = true
 			}

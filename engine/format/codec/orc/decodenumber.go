@@ -9,6 +9,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
 	"github.com/apache/arrow-go/v18/arrow/memory"
+
+	"seikan/engine/format/codec/julian"
 )
 
 // timestamps decodes timestamps, which are stored as seconds since 2015-01-01 in the writer's time zone and
@@ -83,12 +85,12 @@ func (d *timestamps) value(sec, fraction int64) (int64, error) {
 		sec-- // ORC rounds toward zero
 	}
 	sec += d.offsetAt(sec)
-	if d.calendar != Gregorian && sec < firstGregorian*86400 {
+	if d.calendar != Gregorian && sec < julian.FirstGregorian*86400 {
 		if d.calendar == UnknownCalendar {
 			return 0, ErrCalendar
 		}
 		day := floorDiv(sec, 86400)
-		sec += (gregorian(day) - day) * 86400
+		sec += (julian.ToGregorian(day) - day) * 86400
 		d.reader.shifted = true
 	}
 	if !d.nanos {

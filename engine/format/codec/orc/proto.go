@@ -1,8 +1,10 @@
 package orc
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"strings"
 
 	"google.golang.org/protobuf/encoding/protowire"
 )
@@ -109,6 +111,7 @@ type Stripe struct {
 func (s Stripe) Bytes() int64 { return int64(s.index + s.data + s.footer) }
 
 type footer struct {
+	encrypted        []uint64 // IDs of types
 	stripes          []Stripe
 	types            []typeInfo
 	writer, calendar uint64
@@ -144,6 +147,10 @@ func parseFooter(msg []byte) (footer, error) {
 			out.types = append(out.types, t)
 		case 9:
 			out.writer = f.number
+		case 10:
+			ids, err := parseEncryption(f.bytes)
+			out.encrypted = append(out.encrypted, ids...)
+			return err
 		case 11:
 			out.calendar = f.number
 		}
@@ -177,6 +184,8 @@ type typeInfo struct {
 	subtypes         []uint64
 	names            []string
 	precision, scale uint64
+	mark             string // see Reader.Mark
+	encrypted        bool
 }
 
 func parseType(msg []byte) (t typeInfo, err error) {
@@ -192,10 +201,52 @@ func parseType(msg []byte) (t typeInfo, err error) {
 			t.precision = f.number
 		case 6:
 			t.scale = f.number
+		case 7:
+			mark, err := parseAttribute(f.bytes)
+			t.mark = cmp.Or(t.mark, mark)
+			return err
 		}
 		return err
 	})
 	return t, err
+}
+
+// parseAttribute returns the type that an attribute of Spark or Iceberg gives to a stored integer or binary, or "".
+func parseAttribute(msg []byte) (mark string, err error) {
+	var key, value string
+	err = each(msg, func(f field) error {
+		switch f.id {
+		case 1:
+			key = string(f.bytes)
+		case 2:
+			value = string(f.bytes)
+		}
+		return nil
+	})
+	isTemporal := strings.HasPrefix(value, "interval") || strings.HasPrefix(value, "time")
+	switch {
+	case key == "spark.sql.catalyst.type" && isTemporal && value != "timestamp":
+		return value, err
+	case key == "iceberg.long-type" && value == "TIME", key == "iceberg.binary-type" && value == "UUID":
+		return strings.ToLower(value), err
+	}
+	return "", err
+}
+
+// parseEncryption returns the IDs of the types whose values are encrypted. The file also has masked values for them.
+func parseEncryption(msg []byte) (ids []uint64, err error) {
+	err = each(msg, func(variant field) error {
+		if variant.id != 3 {
+			return nil
+		}
+		return each(variant.bytes, func(f field) error {
+			if f.id == 1 {
+				ids = append(ids, f.number)
+			}
+			return nil
+		})
+	})
+	return ids, err
 }
 
 // section is a stream of a stripe.

@@ -88,6 +88,11 @@ func NewReader(file io.ReaderAt, size int64) (*Reader, error) {
 	if foot.julian() {
 		r.calendar, r.assumed = Julian, foot.calendar == calendarUnknown
 	}
+	for _, id := range foot.encrypted {
+		if id < uint64(len(foot.types)) {
+			foot.types[id].encrypted = true
+		}
+	}
 	r.root, err = newTree(foot.types)
 	return r, err
 }
@@ -122,6 +127,9 @@ func (r *Reader) Fields() []arrow.Field {
 
 // Supported returns why top-level column i cannot be read, or nil.
 func (r *Reader) Supported(i int) error { return r.root.children[i].supported() }
+
+// Mark returns the type that Spark or Iceberg has declared for top-level column i, if it is read as an integer or as bytes.
+func (r *Reader) Mark(i int) string { return r.root.children[i].mark }
 
 // Truncated reports whether a timestamp with nanoseconds has been read in microseconds.
 func (r *Reader) Truncated() bool { return r.truncated }

@@ -1,6 +1,7 @@
 package orc
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -14,6 +15,8 @@ type node struct {
 	kind             kind
 	precision, scale int
 	children         []*node
+	mark             string // of the node or one of its parts, see Reader.Mark
+	encrypted        bool
 }
 
 // maxDepth bounds nesting, so that a damaged file cannot exhaust the stack.
@@ -38,7 +41,7 @@ func newNode(types []typeInfo, used []bool, id uint64, depth int) (*node, error)
 	}
 	used[id] = true
 	t := types[id]
-	n := &node{id: id, kind: t.kind, precision: int(t.precision), scale: int(t.scale)}
+	n := &node{id: id, kind: t.kind, precision: int(t.precision), scale: int(t.scale), mark: t.mark, encrypted: t.encrypted}
 	if n.kind == kDecimal {
 		if n.precision == 0 { // Hive 0.11 did not write the precision
 			n.precision, n.scale = 38, 10
@@ -59,12 +62,16 @@ func newNode(types []typeInfo, used []bool, id uint64, depth int) (*node, error)
 			c.name = t.names[i]
 		}
 		n.children = append(n.children, c)
+		n.mark = cmp.Or(n.mark, c.mark)
 	}
 	return n, nil
 }
 
 // supported returns why a column cannot be read, or nil.
 func (n *node) supported() error {
+	if n.encrypted {
+		return errors.New("the column is encrypted, and only its masked values could be read")
+	}
 	if n.kind == kUnion || n.kind > kInstant {
 		return fmt.Errorf("orc type %s has no equivalent", n.kind)
 	}

@@ -1,0 +1,44 @@
+//go:build cdc
+
+package cli_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+func TestAMirrorNoticesRowsThatItsTargetHasLost(t *testing.T) {
+	b := newBench(t)
+	source := newPostgres(t, "drift", `CREATE TABLE lost (id int PRIMARY KEY, n int); INSERT INTO lost SELECT generate_series(1, 100);
+		CREATE TABLE healed (LIKE lost INCLUDING ALL); INSERT INTO healed SELECT * FROM lost`)
+	target := newPostgres(t, "drift_to", "")
+	follow := []string{"copy", source.url, target.url, "--follow", "--set", "checkpoint.interval=300"}
+	p := b.start(follow...)
+	says := func(text string) { p.waitFor(text, func() bool { return strings.Contains(p.err.String(), text) }) }
+	says("Following the changes")
+
+	target.exec("DELETE FROM healed WHERE id = 1; DELETE FROM lost WHERE id > 10")
+	source.exec("UPDATE healed SET n = 1 WHERE id = 1; UPDATE lost SET n = 1 WHERE id = 50")
+	says("1 table out of sync")
+	p.signal(os.Interrupt)
+	p.wait()
+	if rows := target.value("SELECT count(*)::text FROM lost"); rows != "11" {
+		t.Errorf("the target has %s rows; nothing should be resynced unasked", rows)
+	}
+	b.run(append(follow, "--cutover")...).check(t, 1, nil, []string{"lost differs from the source: rows missing 89", "resync"})
+}
+
+func TestACutoverComparesValuesUnlessTheUserDeclines(t *testing.T) {
+	b := newBench(t)
+	source := newPostgres(t, "balance", "CREATE TABLE accounts (id int PRIMARY KEY, balance int); INSERT INTO accounts VALUES (1, 100)")
+	target := newPostgres(t, "balance_to", "")
+	follow := []string{"copy", source.url, target.url, "--follow"}
+	p := b.start(follow...)
+	p.waitFor("the first copy", func() bool { return strings.Contains(p.err.String(), "Following the changes") })
+	p.signal(os.Interrupt)
+	p.wait()
+	target.exec("UPDATE accounts SET balance = 250")
+	b.run(append(follow, "--cutover")...).check(t, 1, nil, []string{"changed 1", "--verify=false"})
+	b.run(append(follow, "--cutover", "--verify=false")...).check(t, 0, nil, []string{"Counted: 1 row"})
+}

@@ -1,0 +1,183 @@
+package jobgen
+
+import (
+	"context"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/format/compress"
+	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/record/infer"
+)
+
+// Readers take a folder for one table, so rows that are added to it get its format and its partitions unless the user has chosen them.
+
+// followFolder completes the format and the partitioning of a copy from the files of its target.
+func (c *Copy) followFolder(ctx context.Context) error {
+	if k, _ := kindOf(c.To.Path, c.Format); !c.To.hasFiles() || c.To.Stream || k.extension != "" || strings.Contains(c.To.Path, "${") {
+		return nil
+	}
+	sys, found := c.To.examine(ctx, false)
+	isFlat := slices.ContainsFunc(found.Flat, file.IsOwn) || (len(found.Flat) > 0 && len(found.Partitions) == 0 && c.addsFiles())
+	if c.To.sets("partition_by") && !isFlat { // beside files without partitions, the option has never had an effect
+		c.To.setDefault("have_partition", true)
+	}
+	hasPartitions := strings.EqualFold(textOf(&conf.Node{Kind: conf.Object, Fields: c.To.Settings}, "have_partition"), "true")
+	if c.Replace && isFlat && hasPartitions {
+		return usage("%s has files without partitions, which would stay beside the new partitions; delete them, or choose another folder",
+			advice.Place(c.To.Path))
+	}
+	if !c.addsFiles() || len(found.Files) == 0 {
+		return nil
+	}
+	if isFlat {
+		found.Files = found.Flat
+	}
+	var err error
+	if c.Format, err = c.To.followFormat(ctx, sys, found.Files, c.Format); err != nil {
+		return err
+	}
+	if isFlat || c.To.sets("partition_by") || c.To.sets("have_partition") {
+		return nil
+	}
+	c.partitions = found.Partitions
+	c.To.setDefault("have_partition", true)
+	c.To.setDefault("partition_by", found.Partitions)
+	if stored := c.To.inspectFile(ctx, found.Files[0]); stored != nil && stored.Source.Tables()[0].Index(found.Partitions[0]) >= 0 {
+		c.To.setDefault("is_partition_field_write_in_file", true)
+	}
+	return nil
+}
+
+// respellPartitions gives columns the case that their partitions have in the folder.
+func (c Copy) respellPartitions(t *table) error {
+	source := t.Source.Tables()[0]
+	for _, partition := range c.partitions {
+		at := slices.IndexFunc(source.Columns, func(column record.Column) bool { return strings.EqualFold(column.Name, partition) })
+		if at < 0 || c.Query != "" {
+			continue
+		}
+		if err := c.respell(t, source, source.Columns[at].Name, partition); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// FollowFolder gives a copy that adds to the folders of its tables their format, unless the user has chosen one.
+func (d *Database) FollowFolder(ctx context.Context) (err error) {
+	adds := Copy{To: d.To, WriteRequest: plugin.WriteRequest{Replace: d.Replace}}.addsFiles()
+	if !adds || d.Format != "" || strings.Contains(d.To.Path, "${") {
+		return nil
+	}
+	sys, found := d.To.examine(ctx, true)
+	d.Format, err = d.To.followFormat(ctx, sys, found.Files, d.Format)
+	return err
+}
+
+// examine looks at the folder of a target. The result is empty if that fails, because the user may only be allowed to write.
+func (p Endpoint) examine(ctx context.Context, tables bool) (file.System, file.Existing) {
+	block, err := p.sinkBlock(plugin.WriteRequest{Format: "csv"})
+	if err != nil {
+		return nil, file.Existing{}
+	}
+	block.Remove("have_partition") // which needs other options
+	sys, err := file.OpenSystem(ctx, unlogged, p.Scheme.Plugin, block)
+	if err != nil {
+		return nil, file.Existing{}
+	}
+	found, err := file.Examine(ctx, sys, p.Path, tables)
+	if err != nil {
+		return nil, file.Existing{}
+	}
+	return sys, found
+}
+
+func (p *Endpoint) setDefault(key string, value any) {
+	if !p.sets(key) {
+		p.Settings = append(slices.Clip(p.Settings), conf.Entry(key, value))
+	}
+}
+
+// followFormat returns the format in which to write beside some files, and sets their delimiter and compression. chosen may be "".
+func (p *Endpoint) followFormat(ctx context.Context, sys file.System, files []string, chosen string) (string, error) {
+	if chosen != "" || p.sets("file_format_type") || len(files) == 0 {
+		return chosen, nil
+	}
+	found := kindsOf(files)
+	if len(found) == 0 { // Hive gives its files no extension
+		return file.FormatOf(ctx, sys, files[0])
+	}
+	k, hasCSV := found["csv"] // the default, which earlier copies have added to any folder
+	formats := slices.Sorted(maps.Keys(found))
+	switch {
+	case hasCSV:
+	case len(formats) == 1:
+		k = found[formats[0]]
+	default:
+		return "", withFlags(usage("the folder %s has files of several formats: %s", advice.Place(p.Path), strings.Join(formats, ", ")),
+			"choose one with --format")
+	}
+	like := slices.DeleteFunc(slices.Clone(files), func(name string) bool { return !strings.HasSuffix(name, k.extension) })
+	model := like[max(0, slices.IndexFunc(like, file.IsOwn))] // earlier copies have written their own way
+	p.followName(k)
+	if k.format == "csv" {
+		p.followDialect(ctx, model)
+	}
+	return k.format, nil
+}
+
+// followName sets the extension and the compression of a file of a kind.
+func (p *Endpoint) followName(k kind) {
+	if k.codec != "" {
+		p.setDefault(compress.OptionKey, k.codec)
+	}
+	if slices.Contains([]string{"csv", "json", "xml"}, k.format) && k.extension != "."+k.format {
+		p.setDefault("filename_extension", k.extension)
+	}
+}
+
+// followDialect sets the delimiter and the header of a CSV file.
+func (p *Endpoint) followDialect(ctx context.Context, model string) {
+	stored := p.inspectFile(ctx, model)
+	if stored == nil {
+		return
+	}
+	if stored.Delimiter != "" && stored.Delimiter != "," {
+		p.setDefault(delimited.FieldDelimiter.Key, stored.Delimiter)
+	}
+	if stored.Header == 0 && !file.IsOwn(model) {
+		p.setDefault(delimited.EnableHeader.Key, false)
+	}
+}
+
+// kindsOf returns the kinds that the names of files show, by format. Those of earlier copies take precedence.
+func kindsOf(files []string) map[string]kind {
+	found := map[string]kind{}
+	for _, name := range files {
+		k, err := kindOf(path.Base(name), "")
+		if _, known := found[k.format]; err == nil && k.extension != "" && (!known || file.IsOwn(name)) {
+			found[k.format] = k
+		}
+	}
+	return found
+}
+
+// inspectFile returns how to read one file of the place, or nil if that cannot be found out.
+func (p Endpoint) inspectFile(ctx context.Context, name string) *Inspection {
+	one := p.forReading()
+	one.Path = name
+	one.setDefault("parse_partition_from_path", false)
+	found, err := Inspect(ctx, one, FirstSample/16, infer.Target{})
+	if err != nil || found.Source == nil {
+		return nil
+	}
+	return found
+}
