@@ -14,17 +14,15 @@ interface Props {
   plan?: CutoverPlan
   /** All checks have passed. */
   ready: boolean
-  /** The comparison of all rows is preselected. */
-  verifies: boolean
   close: () => void
 }
 
 /** Asks before a cutover begins. */
-export function Confirmation({ job, plan, ready, verifies, close }: Props) {
+export function Confirmation({ job, plan, ready, close }: Props) {
   const t = useText()
   const sides = useSides(job)
-  const [verify, setVerify] = useState(verifies)
-  const send = () => api.POST('/jobs/{job}/cutover', { params: { path: { job: job.job_id } }, body: { verify } })
+  const [verify, setVerify] = useState(true)
+  const send = () => api.POST('/jobs/{job}/cutover', { params: { path: { job: job.job_id } }, body: verify ? {} : { verify } })
   const count = plan?.applied.length ?? 0
   return (
     <FormDialog title={t('confirmTitle', sides)} close={close} send={send} action={t('cutOver')} keep={t('keepFollowing')}>

@@ -103,7 +103,7 @@ export function Preparation({ job, checks, cutover, failure }: Props) {
           </button>
         )}
       </FlowFooter>
-      {asking && <Confirmation {...{ job, ready }} plan={plan.data} verifies={!ready && stage !== 'error'} close={() => setAsking(false)} />}
+      {asking && <Confirmation {...{ job, ready }} plan={plan.data} close={() => setAsking(false)} />}
     </>
   )
 }
