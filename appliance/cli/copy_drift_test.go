@@ -3,7 +3,9 @@
 package cli_test
 
 import (
+	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -41,4 +43,26 @@ func TestACutoverComparesValuesUnlessTheUserDeclines(t *testing.T) {
 	target.exec("UPDATE accounts SET balance = 250")
 	b.run(append(follow, "--cutover")...).check(t, 1, nil, []string{"changed 1", "--verify=false"})
 	b.run(append(follow, "--cutover", "--verify=false")...).check(t, 0, nil, []string{"Counted: 1 row"})
+}
+
+func TestANewSavedMirrorIsVerifiedEachNight(t *testing.T) {
+	h := newHunt(t)
+	h.startNode()
+	source := newPostgres(t, "nightly", "CREATE TABLE t (id int PRIMARY KEY)")
+	h.file("mirror.conf", fmt.Sprintf(`env { job.name = mirror, job.mode = STREAMING, mirror = true }
+		source { Postgres-CDC { %s, table-names = ["%[2]s.public.t"], slot.name = %[2]s } }
+		sink { Jdbc { url = "jdbc:sqlite:%s/out.db", database = main, table = t, generate_sink_sql = true } }`,
+		source.options, source.name, h.dir))
+	nightly := regexp.MustCompile(`"verify": ?"\d+ [1-4] \* \* \*"`)
+	save := func(args ...string) (saved string) {
+		h.output(0, append([]string{"job", "save", "mirror.conf"}, args...)...)
+		return h.output(0, "job", "saved", "-m", "cluster", "-o", "json")
+	}
+	if saved := save(); !nightly.MatchString(saved) {
+		t.Errorf("a new mirror is not verified:\n%s", saved)
+	}
+	save("--verify", "off")
+	if saved := save(); nightly.MatchString(saved) {
+		t.Errorf("a new version has switched verification on again:\n%s", saved)
+	}
 }

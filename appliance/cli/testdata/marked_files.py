@@ -7,6 +7,7 @@ import datetime
 import json
 import os
 import random
+import shutil
 import sys
 import xml.etree.ElementTree as xml
 
@@ -85,6 +86,21 @@ def delimited():
     has("hidden.xlsx", narrow, wide)
 
 
+def annotated():
+    table = rows(2)
+    remark, page = words(2)
+    for path, attribute, value, unseen in [
+        ("comment.xlsx", "comment", openpyxl.comments.Comment(remark, "author"), [remark]),
+        ("link.xlsx", "hyperlink", "https://example.com/" + page, [page]),
+        ("address.xlsx", "hyperlink", "mailto:" + table[0][1], []),
+    ]:
+        write_book(path, data=[names(2)] + table)
+        book = openpyxl.load_workbook(path)
+        setattr(book.active["B2"], attribute, value)
+        book.save(path)
+        has(path, table, [unseen], plain=not unseen)
+
+
 def documents():
     first, second = rows(3), rows(2)
     members = [("rows", objects(first)), ("more", objects(second))]
@@ -148,13 +164,17 @@ def folders():
     deltalake.write_deltalake("delta", pandas.DataFrame(objects(table)))
     deltalake.DeltaTable("delta").delete("id = '%s'" % table[0][0])
     has("delta/", table[1:], deleted=table[0])
+    deltalake.write_deltalake("parted", pandas.DataFrame(objects(table)).assign(day=1), partition_by=["day"])
+    deltalake.DeltaTable("parted").delete("id = '%s'" % table[0][0])
+    shutil.make_archive("parted", "zip", base_dir="parted")
+    has("parted.zip/parted/day=1/", table[1:], deleted=table[0])
     os.makedirs("nested/_archive")
     write_csv("nested/1.csv", [names(2)] + table[1:])
     write_csv("nested/_archive/0.csv", [names(2)] + table[:1])
     has("nested/", table)
 
 
-for family in delimited, documents, columnar, unions, folders:
+for family in delimited, annotated, documents, columnar, unions, folders:
     family()
 sys.stdout.flush()
 os._exit(0)  # the threads of deltalake may abort an orderly exit

@@ -33,6 +33,8 @@ func TestHttpSource(t *testing.T) {
 		{"placeholder", ids + `method = POST, body = """{"p":${page}}""", keep_page_param_as_http_param = true, pageing { batch_size = 2 }`, `{"id":1}`, []string{`page=1 {"p":1}`, one}},
 		{"cursor", ids + `method = POST, body = """{"c":null}""", content_field = "$.data.*", pageing { page_type = Cursor, cursor_field = c, cursor_response_field = "$.next" }`, both,
 			[]string{`{"c":null}`, `{"data":` + one + `,"next":"7"}`, `{"c":"7"}`, `{"data":[],"next":"8"}`, `"8"`, `{"data":` + two + `,"next":null}`}},
+		{"cursor in a header", ids + `pageing { page_type = Cursor, cursor_field = c, cursor_response_field = "header:x-next" }`, both,
+			[]string{"GET", "200|X-Next: 7|" + one, `c=7`, two}},
 		{"other host", ids + "headers { X-Key = k }, params { token = t }, pageing { page_type = Link }", both, []string{`token=t.*X-Key`, "302|Location: " + other + "/x|"}},
 		{"link to another host", ids + `headers { X-Key = k }, params { token = t }, content_field = "$.d"
 			pageing { page_type = Link, cursor_response_field = "$.next" }`, both, []string{`token=t.*X-Key`, `{"d":` + one + `,"next":"` + other + `/z"}`}},

@@ -151,3 +151,18 @@ func TestDebeziumEvents(t *testing.T) {
 		"-U {\"id\":1,\"at\":\"1970-01-01T00:00:01\"}\n+U {\"id\":2,\"at\":\"1970-01-01T00:00:02\"}",
 		`-D {"id":2,"at":"1970-01-01T00:00:02"}`, ``, `+U {"id":3`, `TRUNCATE`, `a change event with op = "d" has before: false`)
 }
+
+func TestDebeziumsPlaceholderIsNoValue(t *testing.T) {
+	t.Parallel()
+	client, topic, options := topic(t)
+	event := add(t, client, topic+"-value", `{"type":"record","name":"Envelope","namespace":"shop.notes","fields":[
+		{"name":"before","type":["null",{"type":"record","name":"Value","fields":[{"name":"id","type":"int"},{"name":"body","type":"string"}]}],"default":null},
+		{"name":"after","type":["null","Value"],"default":null},
+		{"name":"source","type":{"type":"record","name":"Source","fields":[{"name":"db","type":"string"}]}},
+		{"name":"op","type":"string"}]}`)
+	update := func(body string) string {
+		return event(map[string]any{"after": map[string]any{"id": 1, "body": body}, "op": "u", "source": map[string]any{"db": "shop"}})
+	}
+	got := formattest.Decode(t, readTopic(t, options, topic, nil), update("__debezium_unavailable_value"), update("new"))
+	expect(t, got, `column "body": the message does not have the value`, `+U {"id":1,"body":"new"}`)
+}

@@ -28,6 +28,8 @@ type sheet struct {
 	name   string
 	hidden bool
 	open   func() (rowReader, error)
+
+	annotations func() (annotations, error) // nil unless the workbook is an .xlsx file
 }
 
 // rowReader reads the rows of a sheet.

@@ -73,6 +73,7 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 	r.reportsSkipped = plugin.ReportsOmitted(opts, plugin.OmittedLines)
 	r.reportsSheets = plugin.ReportsOmitted(opts, plugin.OmittedSheets) || (r.sheet == "" && !plugin.AcceptsOmitted(opts))
 	r.reportsHidden = plugin.ReportsOmitted(opts, plugin.OmittedHiddenSheets)
+	r.reportsAnnotations = plugin.ReportsOmitted(opts, plugin.OmittedAnnotations)
 	for _, c := range rows.Columns {
 		r.from = append(r.from, slices.Index(cells, c.Name))
 	}
@@ -80,7 +81,7 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 }
 
 type reading struct {
-	reportsSkipped, reportsSheets, reportsHidden bool // see plugin.Omission
+	reportsSkipped, reportsSheets, reportsHidden, reportsAnnotations bool // see plugin.Omission
 
 	sheet     string // "" means the first sheet
 	skip      int64  // skip_header_row_number
@@ -122,6 +123,9 @@ func (r *reading) Open(ctx context.Context, task plugin.Task, split plugin.Split
 		return nil, err
 	}
 	r.noteOthers(f, book, l)
+	if err := r.noteAnnotations(f, book, l); err != nil {
+		return nil, advice.Errorf("opening the workbook %s: %w", advice.Place(f.Name()), errors.Join(err, book.Close()))
+	}
 	l.Flush(task, split.Table, &r.warned)
 	s, err := newScanner(book, r, l, schema)
 	if err != nil {

@@ -58,6 +58,9 @@ func recognize(b *book, p plugin.Probe) (*plugin.Recognized, error) {
 			out.Omits = append(out.Omits, plugin.OmittedSheets)
 		}
 	}
+	if unread, err := b.unreadAnnotation(from); unread != "" || err != nil { // the reader reports the error
+		out.Omits = append(out.Omits, plugin.OmittedAnnotations)
+	}
 	if given.Skip > 0 { // count only the rows of the sample
 		given.Skip, _ = slices.BinarySearch(numbers, int64(given.Skip)+1)
 	}

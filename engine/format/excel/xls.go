@@ -27,7 +27,7 @@ func (b *book) xls(at io.ReaderAt, size int64) error {
 		b.addFormat(known, s.ID, s.Code)
 	}
 	for _, s := range w.Sheets {
-		b.sheets = append(b.sheets, sheet{s.Name, s.Hidden, func() (rowReader, error) {
+		b.sheets = append(b.sheets, sheet{name: s.Name, hidden: s.Hidden, open: func() (rowReader, error) {
 			cells, err := w.Cells(s)
 			if err != nil {
 				return nil, retry.Permanent(err)

@@ -63,18 +63,27 @@ func (b *book) xlsx(at io.ReaderAt, size int64) error {
 	return nil
 }
 
-// open opens a part of the package.
-func (b *xlsx) open(part string) (io.ReadCloser, error) {
+// entry returns a part of the package, or nil if there is none.
+func (b *xlsx) entry(part string) *zip.File {
 	for _, f := range slices.Backward(b.zip.File) { // the last one counts if there are several
 		if strings.EqualFold(f.Name, part) || strings.EqualFold(strings.ReplaceAll(f.Name, `\`, "/"), part) {
-			in, err := f.Open()
-			if err != nil {
-				return nil, err
-			}
-			return toUTF8(in), nil
+			return f
 		}
 	}
-	return nil, retry.Permanent(fmt.Errorf("the workbook has no part %s; it is damaged", part))
+	return nil
+}
+
+// open opens a part of the package.
+func (b *xlsx) open(part string) (io.ReadCloser, error) {
+	f := b.entry(part)
+	if f == nil {
+		return nil, retry.Permanent(fmt.Errorf("the workbook has no part %s; it is damaged", part))
+	}
+	in, err := f.Open()
+	if err != nil {
+		return nil, err
+	}
+	return toUTF8(in), nil
 }
 
 // directory parses a small part as a whole.
@@ -102,14 +111,23 @@ type relation struct {
 	Target string `xml:"Target,attr"`
 }
 
+// relationsOf returns the part that has the relationships of another.
+func relationsOf(part string) string {
+	dir, base := path.Split(part)
+	return dir + "_rels/" + base + ".rels"
+}
+
 // relations returns the relationships of a part, or of the package if part is "".
 func (b *xlsx) relations(part string) ([]relation, error) {
 	var list struct {
 		Relations []relation `xml:"Relationship"`
 	}
-	dir, base := path.Split(part)
-	err := b.directory(dir+"_rels/"+base+".rels", &list)
+	dir, _ := path.Split(part)
+	err := b.directory(relationsOf(part), &list)
 	for i, r := range list.Relations {
+		if path.Base(r.Type) == "hyperlink" { // its target is no part
+			continue
+		}
 		if abs, ok := strings.CutPrefix(r.Target, "/"); ok {
 			list.Relations[i].Target = abs
 		} else {
@@ -157,7 +175,9 @@ func (b *xlsx) workbook(part string) error {
 		for _, l := range links {
 			if l.ID == s.ID && strings.HasSuffix(l.Type, "/worksheet") {
 				hidden := s.State != "" && s.State != "visible"
-				b.sheets = append(b.sheets, sheet{s.Name, hidden, func() (rowReader, error) { return b.sheet(l.Target) }})
+				b.sheets = append(b.sheets, sheet{name: s.Name, hidden: hidden,
+					open:        func() (rowReader, error) { return b.sheet(l.Target) },
+					annotations: func() (annotations, error) { return b.annotations(l.Target) }})
 			}
 		}
 	}

@@ -61,6 +61,26 @@ func TestWrittenMessagesAreRead(t *testing.T) {
 	}
 }
 
+func TestNanosecondsAreADifference(t *testing.T) {
+	t.Parallel()
+	const options = `protobuf_schema = """syntax = "proto3"; import "google/protobuf/timestamp.proto";
+		message X { google.protobuf.Timestamp at = 1; }"""`
+	for message, differences := range map[string]int{
+		"\x0a\x03\x10\xe8\x07": 0, // 1000 nanoseconds
+		"\x0a\x03\x10\xe9\x07": 1, // 1001
+	} {
+		d, err := formattest.MessageReading(t, Messages{}, options, nil).Decoder()
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, err := d.Decode(t.Context(), []plugin.Message{{Value: []byte(message)}})
+		if err != nil || got.Data == nil || len(got.Differences) != differences {
+			t.Fatalf("%x: %+v, %v", message, got, err)
+		}
+		got.Data.Release()
+	}
+}
+
 func TestWrongSchemas(t *testing.T) {
 	t.Parallel()
 	for options, want := range map[string]string{

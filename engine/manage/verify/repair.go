@@ -26,6 +26,8 @@ const (
 	maxRepairs = 3
 )
 
+var errUnwritableKey = errors.New("the target has a key that the job cannot write, so its row cannot be deleted; delete the row yourself")
+
 // noteRefusal makes all targets unrepairable if Options.CheckRepair says so.
 func (c *Comparison) noteRefusal(ctx context.Context) {
 	if c.checkRepair == nil {
@@ -210,7 +212,7 @@ func (t *Table) checkDeletes(ctx context.Context, deletes *record.Batch, keep []
 			continue
 		}
 		if key&nullKey == 0 && found[0] != key {
-			return errors.New("the target has a key that the job cannot write, so its row cannot be deleted; delete the row yourself")
+			return errUnwritableKey
 		}
 		found = found[1:]
 	}
@@ -236,7 +238,7 @@ func (t *Table) deletes(input *record.Schema, b *record.Batch, keep []bool) (*re
 			continue
 		}
 		if err := t.copyValues(builder.Field(at), c.Type, i, b, keep); err != nil {
-			return nil, advice.Errorf("key column %s: %w", advice.Column(c.Name), err)
+			return nil, advice.Errorf("%w: key column %s: %w", errUnwritableKey, advice.Column(c.Name), err)
 		}
 	}
 	out := record.NewBatch(input, builder.NewRecordBatch())

@@ -193,7 +193,10 @@ func (f filter) listEntries(ctx context.Context, info Info, root string, out *li
 		switch {
 		case e.Path == root:
 			return f.take(e, to)
-		case !isBelow, f.shallow && strings.Contains(below, "/"):
+		case !isBelow:
+			out.table.noteEntry(root, e.Path)
+			return nil
+		case f.shallow && strings.Contains(below, "/"):
 			return nil
 		}
 		return f.below(root, e, to)

@@ -88,7 +88,7 @@ func (s *sink) requireEmpty(ctx context.Context) error {
 		return err
 	}
 	if n := found.files.len() + found.empty + len(found.unfinished); n > 0 {
-		return s.opts.Problem("path", "an empty directory", "The target data source already has data: %d files in %s", n, s.dir)
+		return s.opts.Problem("path", "an empty directory is needed, or data_save_mode = APPEND_DATA", "The target data source already has data: %d files in %s", n, s.dir)
 	}
 	return nil
 }

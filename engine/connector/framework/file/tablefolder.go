@@ -56,6 +56,22 @@ func (t *tableFolder) noteFile(root, file string) {
 	}
 }
 
+// noteEntry is tableAround for a root in an archive, whose directories cannot be asked for. entry is a file outside root.
+func (t *tableFolder) noteEntry(root, entry string) {
+	var owner tableFolder
+	owner.noteFile(root, entry)
+	if log := path.Dir(entry); logFolders[path.Base(log)] != "" {
+		owner.note(logFolders[path.Base(log)], path.Dir(log))
+	}
+	if owner.format == "" {
+		return
+	}
+	top := abovePartitions(root)
+	if top == owner.dir || (owner.format == icebergTable && top == owner.dir+"/data") {
+		t.note(owner.format, owner.dir)
+	}
+}
+
 func isIcebergMetadata(name string) bool {
 	return strings.HasSuffix(strings.TrimSuffix(name, ".gz"), ".metadata.json")
 }
@@ -92,10 +108,7 @@ func (c Connector) tableAround(ctx context.Context, sys System, dir string) tabl
 	if c.NodeBound != "" {
 		dir = realPath(dir)
 	}
-	top := dir
-	for strings.Contains(path.Base(top), "=") || strings.HasPrefix(path.Base(top), "bucket-") {
-		top = path.Dir(top)
-	}
+	top := abovePartitions(dir)
 	if top != dir {
 		if t := tableAt(ctx, sys, top); t.format != "" {
 			return t
@@ -108,6 +121,14 @@ func (c Connector) tableAround(ctx context.Context, sys System, dir string) tabl
 		return t
 	}
 	return tableFolder{}
+}
+
+// abovePartitions returns a directory without the partitions and buckets at the end of its path.
+func abovePartitions(dir string) string {
+	for strings.Contains(path.Base(dir), "=") || strings.HasPrefix(path.Base(dir), "bucket-") {
+		dir = path.Dir(dir)
+	}
+	return dir
 }
 
 // realPath returns the absolute form of a local path without symbolic links, as far as the path exists.

@@ -41,3 +41,27 @@ func TestTheTableOfAStatement(t *testing.T) {
 		}
 	}
 }
+
+func TestStringsAndCommentsInAStatementHaveNoParameters(t *testing.T) {
+	t.Parallel()
+	pg := postgres.New(&jdbcurl.Target{Product: jdbcurl.PostgreSQL})
+	my := mysql.New(&jdbcurl.Target{Product: jdbcurl.MySQL})
+	input := &record.Schema{Columns: []record.Column{{Name: "id"}}}
+	for _, c := range []struct {
+		d           dialect.Dialect
+		query, want string
+	}{
+		{pg, `insert into t values (?, $$really??$$)`, `insert into t values ($1, $$really??$$)`},
+		{pg, `insert into t values (:id, $a$it's :id$a$)`, `insert into t values ($1, $a$it's :id$a$)`},
+		{pg, `insert into t values (?, '{}'::jsonb ?? 'a')`, `insert into t values ($1, '{}'::jsonb ? 'a')`},
+		{my, "insert into t # why?\nvalues (?)", "insert into t # why?\nvalues (?)"},
+	} {
+		o, err := parseUserStatement(c.d, c.query, input)
+		if err != nil {
+			t.Fatalf("%s: %v", c.query, err)
+		}
+		if got := o.text(c.d); got != c.want {
+			t.Errorf("%s became %s", c.query, got)
+		}
+	}
+}
