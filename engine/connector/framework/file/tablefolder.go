@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/release"
@@ -79,25 +78,23 @@ func isIcebergMetadata(name string) bool {
 // tableAt returns the table that has a directory as its folder. A storage that does not answer shows none; the job's own requests fail
 // then, or the user may only write.
 func tableAt(ctx context.Context, sys System, dir string) tableFolder {
-	exists := func(name string) func() bool {
-		return func() bool {
-			_, err := sys.Stat(ctx, path.Join(dir, name))
-			return err == nil
-		}
+	exists := func(name string) bool {
+		_, err := sys.Stat(ctx, path.Join(dir, name))
+		return err == nil
 	}
 	hasMetadata := func() bool {
 		entries, err := sys.ReadDir(ctx, path.Join(dir, "metadata"))
 		return err == nil && slices.ContainsFunc(entries, func(e Info) bool { return isIcebergMetadata(e.Path) })
 	}
-	formats := []string{deltaTable, hudiTable, icebergTable, paimonTable}
-	found := make([]bool, len(formats))
-	var requests sync.WaitGroup
-	for i, test := range []func() bool{exists("_delta_log"), exists(".hoodie"), hasMetadata, exists("schema/schema-0")} {
-		requests.Go(func() { found[i] = test() })
-	}
-	requests.Wait()
-	if i := slices.Index(found, true); i >= 0 {
-		return tableFolder{formats[i], dir}
+	switch { // one request at a time, because an FTP server may limit a user's connections
+	case exists("_delta_log"):
+		return tableFolder{deltaTable, dir}
+	case exists(".hoodie"):
+		return tableFolder{hudiTable, dir}
+	case hasMetadata():
+		return tableFolder{icebergTable, dir}
+	case exists("schema/schema-0"):
+		return tableFolder{paimonTable, dir}
 	}
 	return tableFolder{}
 }
