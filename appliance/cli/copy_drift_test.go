@@ -22,7 +22,7 @@ func TestAMirrorNoticesRowsThatItsTargetHasLost(t *testing.T) {
 
 	target.exec("DELETE FROM healed WHERE id = 1; DELETE FROM lost WHERE id > 10")
 	source.exec("UPDATE healed SET n = 1 WHERE id = 1; UPDATE lost SET n = 1 WHERE id = 50")
-	says("1 table out of sync")
+	says("the table is out of sync")
 	p.signal(os.Interrupt)
 	p.wait()
 	if rows := target.value("SELECT count(*)::text FROM lost"); rows != "11" {

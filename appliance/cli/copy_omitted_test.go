@@ -103,9 +103,14 @@ func TestAFolderDecidesItsFormatAndItsPartitions(t *testing.T) {
 	}
 	b.run("copy", b.file("3.csv", "id,city\n3,Nara\n"), lake, "--replace", "--format", "parquet", "--set", "partition_by=city").check(t, 0, nil, nil)
 	b.run("copy", lake, "-").check(t, 0, []string{"1,Osaka", "3,Nara"}, nil)
+	b.run("copy", b.dir+"/3.csv", lake, "--replace", "--set", "partition_by=id").check(t, 2, nil, []string{"is partitioned by city"})
+
+	b.put("old/1.txt", "id;city\n7;K\xf6ln\n8;D\xfcsseldorf\n9;N\xfcrnberg\n")
+	b.run("copy", b.file("4.csv", "id,city\n4,Zürich\n"), b.dir+"/old/").check(t, 0, nil, nil)
+	b.run("copy", b.dir+"/old/", "-").check(t, 0, []string{"7,Köln", "4,Zürich"}, nil)
 
 	b.put("german/1.csv", "id;city\n1;Bonn\n")
-	b.run("copy", b.dir+"/2.csv", b.dir+"/german/").check(t, 0, nil, nil)
+	b.run("copy", b.dir+"/2.csv", b.dir+"/german/", "--format", "csv").check(t, 0, nil, nil)
 	if added, err := os.ReadFile(b.files("german")[1]); string(added) != "id;city\n2;Nara\n" {
 		t.Errorf("the added file has %q (%v)", added, err)
 	}

@@ -19,7 +19,8 @@ func TestTopicsFillTablesWithForeignKeys(t *testing.T) {
 		CREATE TABLE "Order Details" (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE CASCADE);
 		CREATE TABLE notes (id int PRIMARY KEY, detail int REFERENCES "Order Details" ON DELETE CASCADE DEFERRABLE INITIALLY DEFERRED);`
 	r := newRelay(t, "linked", tables+`INSERT INTO users SELECT g, '0044-03-15 BC', '0044-03-15 12:00+00 BC' FROM generate_series(1, 30) g;
-		INSERT INTO "Order Details" SELECT id, id FROM users; INSERT INTO notes SELECT id, id FROM users`, tables)
+		INSERT INTO "Order Details" SELECT id, id FROM users; INSERT INTO notes SELECT id, id FROM users`,
+		tables+"CREATE TABLE audits (user_id int REFERENCES users)")
 	publisher := r.publish()
 	r.source.exec(`DELETE FROM "Order Details" WHERE id <= 10; DELETE FROM users WHERE id <= 10`)
 	applier := r.apply()
@@ -28,6 +29,7 @@ func TestTopicsFillTablesWithForeignKeys(t *testing.T) {
 	r.source.exec(`INSERT INTO users VALUES (40); UPDATE "Order Details" SET user_id = 40; DELETE FROM users WHERE id < 40`)
 	applier = r.apply()
 	r.equal(applier, "users", `"Order Details"`, "notes")
+	r.says(applier, "the foreign key of a table outside the job")
 	r.stop(applier)
 	r.stop(publisher)
 }

@@ -164,6 +164,8 @@ def folders():
     deltalake.write_deltalake("delta", pandas.DataFrame(objects(table)))
     deltalake.DeltaTable("delta").delete("id = '%s'" % table[0][0])
     has("delta/", table[1:], deleted=table[0])
+    shutil.make_archive("delta", "zip", base_dir="delta")
+    has("delta.zip/delta/*.parquet", table[1:], deleted=table[0])
     deltalake.write_deltalake("parted", pandas.DataFrame(objects(table)).assign(day=1), partition_by=["day"])
     deltalake.DeltaTable("parted").delete("id = '%s'" % table[0][0])
     shutil.make_archive("parted", "zip", base_dir="parted")

@@ -3,6 +3,7 @@ package excel
 import (
 	"io"
 	"maps"
+	"net/url"
 	"path"
 	"slices"
 	"strings"
@@ -37,6 +38,9 @@ func (b *xlsx) annotations(part string) (annotations, error) {
 
 // bareLink returns an address without what a spreadsheet adds when it makes a link of a cell's text.
 func bareLink(address string) string {
+	if unescaped, err := url.PathUnescape(address); err == nil {
+		address = unescaped
+	}
 	for _, scheme := range []string{"mailto:", "http://", "https://"} {
 		address = strings.TrimPrefix(address, scheme)
 	}

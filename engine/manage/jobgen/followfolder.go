@@ -29,10 +29,8 @@ func (c *Copy) followFolder(ctx context.Context) error {
 	if c.To.sets("partition_by") && !isFlat { // beside files without partitions, the option has never had an effect
 		c.To.setDefault("have_partition", true)
 	}
-	hasPartitions := strings.EqualFold(textOf(&conf.Node{Kind: conf.Object, Fields: c.To.Settings}, "have_partition"), "true")
-	if c.Replace && isFlat && hasPartitions {
-		return usage("%s has files without partitions, which would stay beside the new partitions; delete them, or choose another folder",
-			advice.Place(c.To.Path))
+	if err := c.checkReplacedPartitions(found.Partitions, isFlat); err != nil {
+		return err
 	}
 	if !c.addsFiles() || len(found.Files) == 0 {
 		return nil
@@ -54,6 +52,36 @@ func (c *Copy) followFolder(ctx context.Context) error {
 		c.To.setDefault("is_partition_field_write_in_file", true)
 	}
 	return nil
+}
+
+// checkReplacedPartitions fails if old rows would stay beside the new ones, because a copy replaces only the partitions that it writes.
+func (c *Copy) checkReplacedPartitions(old []string, isFlat bool) error {
+	settings := &conf.Node{Kind: conf.Object, Fields: c.To.Settings}
+	hasPartitions := strings.EqualFold(textOf(settings, "have_partition"), "true")
+	deletesAll := strings.EqualFold(textOf(settings, file.ReplaceFilesKey), file.ReplaceAll)
+	if !c.Replace || !hasPartitions || deletesAll {
+		return nil
+	}
+	if isFlat {
+		return usage("%s has files without partitions, which would stay beside the new partitions; delete them, or choose another folder",
+			advice.Place(c.To.Path))
+	}
+	chosen := valueOf(settings, "partition_by")
+	if len(old) == 0 || chosen == nil || c.To.sets("partition_dir_expression") {
+		return nil
+	}
+	names := strings.Split(chosen.Text, ",")
+	if chosen.Kind == conf.List {
+		names = nil
+		for _, item := range chosen.Items {
+			names = append(names, item.Text)
+		}
+	}
+	if slices.EqualFunc(names, old, func(name, stored string) bool { return strings.EqualFold(strings.TrimSpace(name), stored) }) {
+		return nil
+	}
+	return usage("%s is partitioned by %s, and those files would stay beside the new partitions; delete them, or choose another folder",
+		advice.Place(c.To.Path), strings.Join(old, ", "))
 }
 
 // respellPartitions gives columns the case that their partitions have in the folder.
@@ -108,14 +136,15 @@ func (p *Endpoint) setDefault(key string, value any) {
 
 // followFormat returns the format in which to write beside some files, and sets their delimiter and compression. chosen may be "".
 func (p *Endpoint) followFormat(ctx context.Context, sys file.System, files []string, chosen string) (string, error) {
-	if chosen != "" || p.sets("file_format_type") || len(files) == 0 {
+	found := kindsOf(files)
+	k, hasCSV := found["csv"] // the default, which earlier copies have added to any folder
+	isOtherFormat := chosen != "" && (chosen != "csv" || !hasCSV)
+	if isOtherFormat || p.sets("file_format_type") || len(files) == 0 {
 		return chosen, nil
 	}
-	found := kindsOf(files)
 	if len(found) == 0 { // Hive gives its files no extension
 		return file.FormatOf(ctx, sys, files[0])
 	}
-	k, hasCSV := found["csv"] // the default, which earlier copies have added to any folder
 	formats := slices.Sorted(maps.Keys(found))
 	switch {
 	case hasCSV:
@@ -126,7 +155,12 @@ func (p *Endpoint) followFormat(ctx context.Context, sys file.System, files []st
 			"choose one with --format")
 	}
 	like := slices.DeleteFunc(slices.Clone(files), func(name string) bool { return !strings.HasSuffix(name, k.extension) })
-	model := like[max(0, slices.IndexFunc(like, file.IsOwn))] // earlier copies have written their own way
+	model := like[max(0, slices.IndexFunc(like, file.IsOwn))]                                   // earlier copies have written their own way
+	if foreign := slices.DeleteFunc(like, file.IsOwn); k.format == "text" && len(foreign) > 0 { // other programs call CSV files .txt
+		if stored := p.inspectFile(ctx, foreign[0]); stored != nil && stored.Format == "csv" {
+			k.format, model = "csv", foreign[0]
+		}
+	}
 	p.followName(k)
 	if k.format == "csv" {
 		p.followDialect(ctx, model)
@@ -144,11 +178,14 @@ func (p *Endpoint) followName(k kind) {
 	}
 }
 
-// followDialect sets the delimiter and the header of a CSV file.
+// followDialect sets the encoding, the delimiter and the header of a CSV file.
 func (p *Endpoint) followDialect(ctx context.Context, model string) {
 	stored := p.inspectFile(ctx, model)
 	if stored == nil {
 		return
+	}
+	if detected := textOf(stored.Block, "encoding"); detected != "" {
+		p.setDefault("encoding", detected)
 	}
 	if stored.Delimiter != "" && stored.Delimiter != "," {
 		p.setDefault(delimited.FieldDelimiter.Key, stored.Delimiter)

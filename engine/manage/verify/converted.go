@@ -80,7 +80,7 @@ func (t *Table) noteParsedKey(i int, own record.Column, inKey bool) {
 	t.respelledKey = t.respelledKey || inKey
 	holdsTargetsText := own.Type.Kind == record.String && !strings.HasSuffix(own.Source, "char(32)")
 	if !holdsTargetsText {
-		t.refuseKey(i, fmt.Errorf("source and target spell the key column %s differently; copy the table again", t.columns[i].name))
+		t.refuseKey(i, fmt.Errorf("source and target spell the key column %s differently; empty the table, and copy it again", t.columns[i].name))
 	}
 }
 

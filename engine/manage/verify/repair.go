@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math/big"
 	"slices"
+	"strconv"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -259,10 +261,31 @@ func (t *Table) copyValues(to array.Builder, typ record.Type, column int, b *rec
 			to.AppendNull()
 		default:
 			text = print(text[:0], from, i)
+			if losesDigits(string(text), typ) {
+				return advice.Errorf("%s has more digits than a %s", advice.Value(text), advice.Plain(typ))
+			}
 			if err := add(to, text); err != nil {
 				return advice.Errorf("%s is not a valid %s: %w", advice.Value(text), advice.Plain(typ), err)
 			}
 		}
 	}
 	return nil
+}
+
+// losesDigits reports whether a floating-point type would turn a number into its neighbor, which is the key of another row.
+func losesDigits(number string, typ record.Type) bool {
+	bits, isFloat := map[record.Kind]int{record.Float: 32, record.Double: 64}[typ.Kind]
+	if !isFloat {
+		return false
+	}
+	exact, isFinite := new(big.Rat).SetString(number)
+	parsed, err := strconv.ParseFloat(number, bits)
+	if !isFinite || err != nil {
+		return false
+	}
+	printsAs := func(bits int) bool {
+		printed, ok := new(big.Rat).SetString(strconv.FormatFloat(parsed, 'g', -1, bits))
+		return ok && printed.Cmp(exact) == 0
+	}
+	return !printsAs(bits) && !printsAs(64)
 }

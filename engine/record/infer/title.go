@@ -31,7 +31,8 @@ func IsTitle(lines [][]string) bool {
 			continue
 		}
 		rows++
-		if len(cells) > 1 && ((isValue(cells[0]) && !isYear(cells[0])) || slices.ContainsFunc(cells, isAmount)) {
+		startsWithValue := len(cells) > 1 && isValue(cells[0]) && !isYear(cells[0])
+		if startsWithValue || slices.ContainsFunc(cells, isAmount) {
 			return false
 		}
 	}

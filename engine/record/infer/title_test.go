@@ -18,6 +18,7 @@ func TestATitleIsAFewLinesThatAreNoRows(t *testing.T) {
 		"Cash,77.50":                                      false,
 		"a@b.org\nc@d.org\ne@f.org":                       false,
 		"a;b c\n1;2 3":                                    false,
+		"total\n1234":                                     false,
 		"17,5":                                            false,
 		"id\n1\n2":                                        false,
 		strings.Repeat("a word\n", 11):                    false,

@@ -193,15 +193,14 @@ func (f filter) listEntries(ctx context.Context, info Info, root string, out *li
 		switch {
 		case e.Path == root:
 			return f.take(e, to)
-		case !isBelow:
+		case !isBelow, f.shallow && strings.Contains(below, "/"):
 			out.table.noteEntry(root, e.Path)
-			return nil
-		case f.shallow && strings.Contains(below, "/"):
 			return nil
 		}
 		return f.below(root, e, to)
 	}
 	var links, repeated, nested listResult
+	filesBefore, tableBefore := out.files.len(), out.table
 	for _, e := range dir.Entries {
 		to := out
 		if archive.Named(e.Name) {
@@ -210,6 +209,9 @@ func (f filter) listEntries(ctx context.Context, info Info, root string, out *li
 		if err := list(e.Name, e.Size, e.Unreadable, to); err != nil {
 			return exists, err
 		}
+	}
+	if out.files.len() == filesBefore { // a table of which nothing is read does no harm
+		out.table = tableBefore
 	}
 	for _, name := range dir.Links {
 		err = errors.Join(err, list(name, 1, nil, &links))

@@ -55,7 +55,7 @@ func (t *tableFolder) noteFile(root, file string) {
 	}
 }
 
-// noteEntry is tableAround for a root in an archive, whose directories cannot be asked for. entry is a file outside root.
+// noteEntry is tableAround for a root in an archive, whose directories cannot be asked for. entry is a file that is not listed.
 func (t *tableFolder) noteEntry(root, entry string) {
 	var owner tableFolder
 	owner.noteFile(root, entry)

@@ -25,6 +25,9 @@ type tableRelations struct {
 	refers     bool         // it refers to a table of the writer
 	referenced bool         // a table of the writer refers to it
 	dependent  string       // a table outside the writer that changes when rows of this one are deleted, or ""
+
+	cascadesInJob bool   // its deletes change rows of another table of the job, or its own
+	outsideChild  string // a table outside the job that refers to it, or ""
 }
 
 // tie finds the tables that are tied.
@@ -68,8 +71,11 @@ func (w *writer) tieSharedTargets() {
 func (w *writer) tieForeignKeys(keys []dialect.ForeignKey) map[*tableWriter][]*tableWriter {
 	parents := map[*tableWriter][]*tableWriter{}
 	for _, k := range keys {
-		if k.From == dialect.Outside && k.To != dialect.Outside && k.ActsOnDelete() {
-			w.tables[k.To].dependent = k.ChildPath.String()
+		if k.From == dialect.Outside && k.To != dialect.Outside {
+			w.tables[k.To].outsideChild = k.ChildPath.String()
+			if k.ActsOnDelete() {
+				w.tables[k.To].dependent = k.ChildPath.String()
+			}
 		}
 		if k.From == dialect.Outside || k.To == dialect.Outside {
 			continue

@@ -56,14 +56,13 @@ type tableWriter struct {
 	fold       folding
 
 	// These last for one attempt.
-	rejected      []plugin.DirtyRow
-	collisions    []collision     // see uniqueconflict.go
-	run           []int           // consecutive rows for the same kind of statement
-	inserts       []dialect.Piece // rows to insert, of several batches
-	result        driver.Result   // of the last prepared statement; nil if it has failed
-	cascadesInJob bool            // its deletes change rows of another table of the job, or its own
-	isUnchecked   bool            // see unchecked
-	lacksRow      bool            // a change has not found its row
+	rejected    []plugin.DirtyRow
+	collisions  []collision     // see uniqueconflict.go
+	run         []int           // consecutive rows for the same kind of statement
+	inserts     []dialect.Piece // rows to insert, of several batches
+	result      driver.Result   // of the last prepared statement; nil if it has failed
+	isUnchecked bool            // see unchecked
+	lacksRow    bool            // a change has not found its row
 }
 
 // stages reports whether the job replaces the table's old rows, so that new ones may go to a staging table.

@@ -68,8 +68,21 @@ func (w *writer) uncheck(ctx context.Context, t *tableWriter, s strategy) error 
 		refused := advice.Errorf("a foreign key has refused a change of table %s, because topics have no common order", advice.Table(t.s.table()))
 		return retry.Permanent(advice.Add(refused, "%s, or drop the foreign key; then resume the job", advice.Plain(w.d.Traits().SuspendPrivilege)))
 	}
-	t.strategies.add(s)
+	if err == nil {
+		w.adoptUnchecked(t, s)
+	}
 	return err
+}
+
+var checkOutsideRows = advice.Define("look in that table for rows without a parent; copy it in the same job, or drop its foreign key")
+
+// adoptUnchecked adopts a strategy. A server suspends all keys or none, so those of tables outside the job do not act either.
+func (w *writer) adoptUnchecked(t *tableWriter, s strategy) {
+	t.strategies.add(s)
+	if s == uncheckedDeletes && t.outsideChild != "" {
+		w.task.Report(report.Difference{Code: report.TargetDiscards, Table: t.s.Input.Table(), Remedy: checkOutsideRows, Example: t.outsideChild,
+			Cause: "rows are deleted without regard to the foreign key of a table outside the job, because topics have no common order"})
+	}
 }
 
 var dropCascade = advice.Define("compare the tables with the source database; drop the foreign key in the target, and copy the topics to empty tables")
@@ -88,7 +101,7 @@ func (w *writer) suspendCascades(ctx context.Context) error {
 				return err
 			}
 			if allowed {
-				t.strategies.add(uncheckedDeletes)
+				w.adoptUnchecked(t, uncheckedDeletes)
 				continue
 			}
 		}
