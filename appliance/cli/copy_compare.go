@@ -20,7 +20,7 @@ type verifyChoice struct {
 // compares reports whether all rows are compared. That is the default for a copy that fills the tables of an application.
 func (v verifyChoice) compares(fills bool) bool { return v.on || (fills && !v.given) }
 
-const conversionRemedy = "if a type or a trigger of the target changes the values, copying again does not help: " +
+const conversionRemedy = "if a type, a trigger or a foreign key of the target changes the values, copying again does not help: " +
 	"correct the table, or accept the values with --verify=false"
 
 // compare compares all rows after the copy, and returns the exit code. Differences change it only with --verify, because the

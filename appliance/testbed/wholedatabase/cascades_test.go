@@ -110,7 +110,8 @@ func TestAFollowedCopySuppressesTheTriggersOfTheSource(t *testing.T) {
 		source.run("INSERT INTO t VALUES (2, 0)")
 		target.arrives("SELECT id, n FROM t ORDER BY id", "1 11, 2 11")
 	})
-	contains(t, seikan(t, state, 0, append(args, "--cutover")...), "other tables: trigger own\n")
+	contains(t, seikan(t, state, 1, append(args, "--cutover")...), "changed 2", "--verify=false")
+	contains(t, seikan(t, state, 0, append(args, "--cutover", "--verify=false")...), "other tables: trigger own\n")
 	seikan(t, state, 0, "copy", source.url, target.url, "--tables", "t", "--no-triggers", "--replace", "--restart")
 	target.expect("INSERT INTO t VALUES (3, 0); SELECT id, n FROM t ORDER BY id", "1 1, 2 1, 3 11")
 }

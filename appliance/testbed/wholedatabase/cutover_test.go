@@ -131,5 +131,6 @@ func TestACutoverComparesTheRowsThatAKeyOfTheTargetMayHaveChanged(t *testing.T) 
 	state, args := t.TempDir(), []string{"copy", source.url, target.url, "--follow"}
 	follow(t, state, args, syscall.SIGINT, func() {})
 	source.run("DELETE FROM parents")
-	contains(t, seikan(t, state, 1, append(args, "--cutover")...), "changed 1", "drop the foreign keys that only the target has")
+	contains(t, seikan(t, state, 1, append(args, "--cutover")...), "changed 1", "a foreign key of the target changes the values")
+	contains(t, seikan(t, state, 1, append(args, "--cutover", "--verify=false")...), "changed 1", "drop the foreign keys that only the target has")
 }

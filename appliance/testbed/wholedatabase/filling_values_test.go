@@ -39,11 +39,13 @@ func TestVerifyFindsEachWrongValueAndNoRightOne(t *testing.T) {
 
 func TestValuesThatAnApplicationKeepsInItsOwnWayAreCopied(t *testing.T) {
 	t.Parallel()
-	source := newDatabase(t, "mariadb", `CREATE TABLE t (id int PRIMARY KEY, ids json, grid json) DEFAULT COLLATE utf8mb4_bin;
-		INSERT INTO t VALUES (1, '["x", "a \\"b\\"", null]', '[[1, 2], [3, 4]]')`)
-	arrays := newDatabase(t, "postgres", "CREATE TABLE t (id int PRIMARY KEY, ids varchar(26)[], grid int[])")
-	seikan(t, t.TempDir(), 0, "copy", source.url, arrays.url, "--replace", "--verify")
-	arrays.expect("SELECT ids[2] || (ids[3] IS NULL) || grid[2][1] FROM t", `a "b"true3`)
+	source := newDatabase(t, "mariadb", `CREATE TABLE t (id int PRIMARY KEY, ids json) DEFAULT COLLATE utf8mb4_bin;
+		INSERT INTO t VALUES (1, '["x", "a \\"b\\"", null]');
+		CREATE TABLE grids (grid json); INSERT INTO grids VALUES ('[[1, 2], [3, 4]]')`)
+	arrays := newDatabase(t, "postgres", "CREATE TABLE t (id int PRIMARY KEY, ids varchar(26)[]); CREATE TABLE grids (grid int[])")
+	seikan(t, t.TempDir(), 0, "copy", source.url, arrays.url, "--replace", "--tables", "t", "--verify")
+	seikan(t, t.TempDir(), 0, "copy", source.url+"/grids", arrays.url+"/grids")
+	arrays.expect("SELECT ids[2] || (ids[3] IS NULL) || grid[2][1] FROM t, grids", `a "b"true3`)
 
 	same := newDatabase(t, "mariadb", "")
 	seikan(t, t.TempDir(), 0, "copy", source.url, same.url)
