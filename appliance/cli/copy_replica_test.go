@@ -35,7 +35,7 @@ func TestTopicsFillTablesWithForeignKeys(t *testing.T) {
 }
 
 func TestAddedPartitionsAreReportedOnBothSides(t *testing.T) {
-	r := newRelay(t, "grown", "CREATE TABLE t (id int PRIMARY KEY, v int); INSERT INTO t SELECT g, 0 FROM generate_series(1, 50) g", "")
+	r := newRelay(t, "repartitioned", "CREATE TABLE t (id int PRIMARY KEY, v int); INSERT INTO t SELECT g, 0 FROM generate_series(1, 50) g", "")
 	publisher := r.publish()
 	applier := r.apply()
 	r.equal(applier, "t")
