@@ -59,7 +59,7 @@ func TestValuesThatAnApplicationKeepsInItsOwnWayAreCopied(t *testing.T) {
 		target := newDatabase(t, kind, "")
 		seikan(t, t.TempDir(), 0, "copy", file.url, target.url, "--verify")
 		target.expect("SELECT concat(hex(home), (SELECT count(*) FROM config)) FROM users", "4750FF2")
-		target.refuses("INSERT INTO users (id, email) VALUES (2, 'a@example.com')", "Duplicate")
+		target.refuses("INSERT INTO users (id, email) VALUES (2, 'a@example.com')", "duplicate")
 	}
 }
 
