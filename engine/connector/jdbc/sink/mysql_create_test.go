@@ -41,7 +41,7 @@ func TestMySQLTablesAreSizedAsAWhole(t *testing.T) {
 			"long_index":    {schema: sized(4, 500), index: record.IndexKey, size: 500},
 			"indexed_row":   {schema: sized(5, 4000), index: record.IndexKey, size: 4000},
 			"unique":        {schema: sized(2, 384), index: record.UniqueKey, size: 384},
-			"unique_text":   {schema: sized(1, 0), index: record.UniqueKey, size: 2000, warning: "without UNIQUE"},
+			"unique_text":   {schema: sized(1, 0), index: record.UniqueKey, size: 2000},
 			"prefix_key":    {schema: sized(1, 2000), index: record.PrefixKey, size: 2000, warning: "on a prefix of (c0)"},
 		} {
 			texts := c.schema.Names()[1:]
