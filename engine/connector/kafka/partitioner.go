@@ -13,7 +13,7 @@ import (
 type partitioner struct {
 	fixed    int32    // -1: not fixed
 	assigned [][]byte // messages that contain text i go to partition i, and others to those after
-	topics   *topics  // is told the number of partitions; may be nil
+	topics   *topics  // receives the number of partitions; may be nil
 }
 
 func partitionerOf(opts *option.Values) (partitioner, error) {

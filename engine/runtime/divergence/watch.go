@@ -1,5 +1,5 @@
 // Package divergence finds out whether a table of a mirror has lost its equality with the source. A sink that meets a change without
-// its row calls Watch.Suspect, and the Watch compares that table while the job goes on.
+// its row calls Watch.Suspect, and the Watch compares that table while the job runs.
 //
 // It only marks a table as out of sync. It never writes to a target, and never asks for a resync.
 package divergence

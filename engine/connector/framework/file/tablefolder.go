@@ -181,7 +181,10 @@ func (s *sink) refuseTableTarget(ctx context.Context, exists bool) error {
 		t = s.connector.tableAround(ctx, s.sys, s.dir)
 	}
 	if t.format == "" && exists && s.replaces != replacesNothing && s.scope != scopeAll { // the files of subfolders may go
-		found, _ := filter{}.list(ctx, s.sys, s.dir) // the save mode reports a folder that cannot be listed
+		found, err := filter{}.list(ctx, s.sys, s.dir)
+		if err != nil && !permanent(err) { // the save mode meets a permanent error, too, and reports it
+			return err
+		}
 		t = found.table
 	}
 	if t.format == "" {
