@@ -11,6 +11,8 @@ import (
 type CheckpointDetails struct {
 	Row      state.Checkpoint       `json:"Row"`
 	Manifest *checkpoint.Inspection `json:"Manifest"` // nil: none, or it is deleted
+	// Positions are the results of plugin.SourceFactory.Position.
+	Positions []string `json:"Positions,omitempty"`
 }
 
 // CheckpointRequest names a checkpoint.

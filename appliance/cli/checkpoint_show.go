@@ -22,6 +22,7 @@ type manifestView struct {
 	Pieces      int              `json:"pieces"`
 	PieceBytes  int64            `json:"piece_bytes"`
 	Counters    map[string]int64 `json:"counters,omitempty"`
+	Positions   []string         `json:"positions,omitempty"`
 }
 
 func showCheckpoint(ctx context.Context, t *terminal, b checkpointStore, text, output string) error {
@@ -34,7 +35,7 @@ func showCheckpoint(ctx context.Context, t *terminal, b checkpointStore, text, o
 		return noCheckpoint(err, key)
 	}
 	c := found.Row
-	v := manifestView{storedCheckpoint: viewStored(found.Row)}
+	v := manifestView{storedCheckpoint: viewStored(found.Row), Positions: found.Positions}
 	if i := found.Manifest; i != nil {
 		v.RunID = i.RunID
 		v.Parallelism = i.Parallelism
@@ -67,6 +68,9 @@ func showCheckpoint(ctx context.Context, t *terminal, b checkpointStore, text, o
 		counted(v.Writers, "writer state"), counted(v.Commits, "uncommitted transaction"), v.StateBytes)
 	if v.Pieces > 0 {
 		fmt.Fprintf(t.out, "  %d bytes of the state are in %s next to the manifest\n", v.PieceBytes, counted(v.Pieces, "file"))
+	}
+	for _, position := range v.Positions {
+		fmt.Fprintf(t.out, "  position: %s\n", position)
 	}
 	for _, name := range slices.Sorted(maps.Keys(v.Counters)) {
 		fmt.Fprintf(t.out, "  %s: %d\n", name, v.Counters[name])

@@ -96,18 +96,26 @@ func (r *clusterRun) submitted(ctx context.Context, t *terminal, log *slog.Logge
 		}
 		switch {
 		case errors.As(err, &missing) && missing.code == exitNotFound && r.startsUnknown: // as SeaTunnel does
-			log.Warn(fmt.Sprintf("job %s not found: it starts from the beginning under this id", r.restore))
 		case err != nil:
 			return c, cfg, j, err
 		}
 	}
 	j, err = sendJob(ctx, c, r.runRequest, file)
+	switch {
+	case err != nil || r.restore == "":
+	case j.RestoredFrom == "":
+		log.Warn(fmt.Sprintf("job %s not found: it starts from the beginning under this id", r.restore))
+	case j.RestoredFrom == state.FromSeaTunnel:
+		log.Info(fmt.Sprintf(handedOver, j.ID))
+	}
 	if errors.Is(err, submit.ErrInvalid) {
 		configError(t, log, r.runRequest, err, file)
 		return c, cfg, j, coded{code: exitConfig}
 	}
 	return c, cfg, j, r.explainRefusal(err)
 }
+
+const handedOver = "job %s continues from SeaTunnel's savepoint"
 
 // beginWithin is how long a client that does not wait for the end of a job looks how it begins:
 // what only the nodes can find wrong with it shows then.

@@ -179,12 +179,18 @@ func (r *localRun) submit(ctx context.Context) (release func(), code int) {
 		}
 	}
 	r.applyStrict(r.jobFile)
+	isHandover := false
 	if r.restore != "" {
 		lines, err := reviewRestore(ctx, r.store(), r.runRequest, r.jobFile)
 		for _, line := range lines {
 			fmt.Fprintln(r.t.err, line)
 		}
-		if err != nil {
+		if missing, ok := errors.AsType[coded](err); ok && missing.code == exitNotFound {
+			var failed error
+			isHandover, failed = r.state.Service().HasSavepoint(ctx, r.restore)
+			err = errors.Join(err, failed)
+		}
+		if err != nil && !isHandover {
 			return nil, r.fail(err)
 		}
 	}
@@ -195,6 +201,9 @@ func (r *localRun) submit(ctx context.Context) (release func(), code int) {
 		r.scan.end()
 		r.digest.flush(true)
 		return nil, r.kind.refused(ctx, r, err)
+	}
+	if isHandover {
+		r.log.Info(fmt.Sprintf(handedOver, r.restore))
 	}
 	r.run, r.prepared = run, prepared
 	r.plan = prepared.Plan

@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 
 	"seikan/appliance/api"
 	"seikan/db/state"
+	"seikan/engine/manage/submit"
+	"seikan/engine/plugin"
 	"seikan/engine/runtime/checkpoint"
 	"seikan/storage"
 )
@@ -27,8 +30,37 @@ func (c Checkpoints) Look(ctx context.Context, key state.Key) (out api.Checkpoin
 	i, err := checkpoint.Inspect(ctx, c.Blobs, out.Row.Manifest.Name)
 	if err == nil {
 		out.Manifest = &i
+		out.Positions, _ = c.positions(ctx, out.Row) // a checkpoint with damaged state is still shown, and Verify names the damage
 	}
 	return out, err
+}
+
+// positions returns api.CheckpointDetails.Positions.
+func (c Checkpoints) positions(ctx context.Context, row state.Checkpoint) (all []string, _ error) {
+	run, err := c.Jobs.Job(ctx, row.JobID)
+	if err != nil {
+		return nil, err
+	}
+	file, err := submit.ParseStored(run, nil)
+	if err != nil || row.PipelineID < 1 || int(row.PipelineID) > len(file.Source) {
+		return nil, err
+	}
+	name := file.Source[row.PipelineID-1].Get("plugin_name")
+	if name == nil {
+		return nil, nil
+	}
+	source, _ := plugin.FindSource(name.Value.Text)
+	if source == nil || source.Position == nil {
+		return nil, nil
+	}
+	splits, err := checkpoint.Splits(ctx, c.Blobs, row.Manifest.Name)
+	for _, split := range splits {
+		if position := source.Position(split); position != "" {
+			all = append(all, position)
+		}
+	}
+	slices.Sort(all)
+	return all, err
 }
 
 // Verify reads a manifest and its state blobs, and compares them with the checkpoint's row. problem is "" if

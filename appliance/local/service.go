@@ -28,6 +28,8 @@ func (l *State) Service() *jobs.Service {
 		Open:  func(row state.Job) (*job.File, error) { return submit.ParseStored(row, nil) },
 		NewID: l.ids.Next,
 		Log:   l.log,
+
+		WithSeaTunnelStorage: withSeaTunnelStorage,
 	}
 }
 

@@ -74,6 +74,8 @@ type Submit struct {
 	NoCursors bool `json:",omitempty"`
 	// StartsOver indicates, for a new job, that its user has asked to start over, even if the targets were cut over.
 	StartsOver bool `json:"-"`
+	// Handover says, for a new job, where SeaTunnel has stopped. It is a handover.Record as JSON; empty: none.
+	Handover string `json:"-"`
 	// Node is the address of the worker that accepted a new job, or saved its version. A job with local files may run there.
 	Node string `json:",omitempty"`
 	// Parameters are the values that were filled into Text. The audit event of a new job records them.
@@ -132,6 +134,9 @@ func (j *Jobs) creation(ctx context.Context, s Submit, op string) ([]db.Statemen
 	}
 	if s.NoCursors {
 		out = append(out, db.S("UPDATE job SET no_cursors = 1 WHERE id = ?", s.ID))
+	}
+	if s.Handover != "" {
+		out = append(out, j.Notes(s.ID).insert(HandoverNote, s.Handover))
 	}
 	if s.StartsOver {
 		out = append(out, j.Notes(s.ID).insert(StartsOverNote, "true"))

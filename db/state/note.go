@@ -102,3 +102,9 @@ func (j *Jobs) ForgetSaveMode(ctx context.Context, jobID, sink, table string) er
 
 // StartsOverNote is the key of the note that Submit.StartsOver sets.
 const StartsOverNote = "starts over"
+
+// HandoverNote is the key of the note that Submit.Handover sets.
+const HandoverNote = "handover"
+
+// FromSeaTunnel is the RestoredFrom of a run with a Submit.Handover.
+const FromSeaTunnel = "SeaTunnel's savepoint"

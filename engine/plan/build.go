@@ -97,6 +97,7 @@ func build(ctx context.Context, file *job.File, common plugin.Job, schemas *sche
 	plan.connections = b.connections
 	plan.OldestRelease = common.OldestRelease
 	plan.OldDefaults = common.OldDefaults
+	plan.HandedOver = common.HandedOver != nil
 	plan.Unwatched = common.Unwatched || !common.Has(release.WatchedMirrors)
 	plan.Sealer = seal.New(common.HashKey, slices.ContainsFunc(transforms, isMask) && common.Has(release.SealedState))
 	return plan, nil

@@ -30,6 +30,8 @@ type Plan struct {
 	OldDefaults bool
 	// Unwatched indicates that the job does not look for drift, because an earlier release has begun it or may run it.
 	Unwatched bool
+	// HandedOver indicates that SeaTunnel has begun the job.
+	HandedOver bool
 
 	Env       Env
 	Pipelines []*Pipeline

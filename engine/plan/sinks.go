@@ -82,6 +82,10 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 	origins := sync.OnceValue(func() []map[string][]string { return trace(p).origins }) // p.traced would keep a lineage without this sink
 	targets := &blockTargets{tables: tables, counts: map[string]map[string]int{}}
 	databases := make([]string, len(tables))
+	block := n.block
+	if p.Source.Source != nil { // SeaTunnel has no sink for rejected rows
+		block = b.withoutSaveModes(f.Spec, block)
+	}
 	for i, t := range tables {
 		if qualifier := p.Source.Qualifier; qualifier != nil {
 			stored := func() record.TablePath {
@@ -90,7 +94,7 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 			b.warnOfUnnamedTable(n, t, stored)
 			databases[i] = b.databaseOf(n, t, stored)
 		}
-		targets.blocks = append(targets.blocks, blockForTable(f.Spec, n.block, t, databases[i]))
+		targets.blocks = append(targets.blocks, blockForTable(f.Spec, block, t, databases[i]))
 	}
 	for i, t := range tables {
 		o, ok := b.parse(f.Spec, targets.blocks[i])

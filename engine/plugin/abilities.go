@@ -35,6 +35,7 @@ type ResolvedSource struct {
 	Locator         Locator
 	EndAcknowledger EndAcknowledger
 	Releaser        Releaser
+	Successor       Successor
 
 	// Sampling, counting and verifying.
 	Sampler      Sampler
@@ -63,6 +64,7 @@ func ResolveSource(s Source) ResolvedSource {
 	out.Locator, _ = s.(Locator)
 	out.EndAcknowledger, _ = s.(EndAcknowledger)
 	out.Releaser, _ = s.(Releaser)
+	out.Successor, _ = s.(Successor)
 	out.Sampler, _ = s.(Sampler)
 	out.TableCounter, _ = s.(TableCounter)
 	out.Selector, _ = s.(Selector)
@@ -161,6 +163,7 @@ type ResolvedSink struct {
 	ServerIdentifier ServerIdentifier
 	InstantTarget    InstantTarget
 	LimitedSink      LimitedSink
+	FileFinder       FileFinder
 
 	// Save modes.
 	TablePreparer   TablePreparer
@@ -207,6 +210,7 @@ func ResolveSink(s Sink) ResolvedSink {
 	out.ServerIdentifier, _ = s.(ServerIdentifier)
 	out.InstantTarget, _ = s.(InstantTarget)
 	out.LimitedSink, _ = s.(LimitedSink)
+	out.FileFinder, _ = s.(FileFinder)
 	out.TablePreparer, _ = s.(TablePreparer)
 	out.DryPreparer, _ = s.(DryPreparer)
 	out.DataReplacer, _ = s.(DataReplacer)

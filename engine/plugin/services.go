@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"context"
+	"encoding/json"
 
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -40,6 +41,9 @@ type EarlierRuns struct {
 	// Saved returns the state of a pipeline's enumerator in the checkpoint from which the job continues, or nil if
 	// there is none. Saved is nil while a file is only checked.
 	Saved func(ctx context.Context, pipeline int) (*State, error)
+	// HandedOver has an element for each source that SeaTunnel has begun to read, and is nil for other jobs. The elements are nil
+	// in the plan that checks the savepoint. See Job.HandedPosition.
+	HandedOver []json.RawMessage
 	// AcceptedSchemas returns what earlier runs of a batch job have written, for a pipeline. It is nil unless the plan is for a run.
 	AcceptedSchemas func(ctx context.Context, pipeline int) (AcceptedSchemas, error)
 	// JobNotes are the notes of the run. Get returns what any run of the same job has last set. JobNotes is nil

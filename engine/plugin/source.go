@@ -32,6 +32,8 @@ type SourceFactory struct {
 	Exclusive func(job Job, opts *option.Values) (Exclusive, error)
 	// Held is nil if the system keeps nothing else for a job. What it returns is never released.
 	Held HeldFunc
+	// Position says where another program would continue a saved split, or returns "". It shows no values of rows, and may be nil.
+	Position func(Split) string
 	// LocalData is nil if the options never name data on the file system of a node.
 	LocalData LocalDataFunc
 }

@@ -8,6 +8,7 @@ var (
 	_ plugin.TableNamer         = (*sink)(nil)
 	_ plugin.TablePreparer      = (*sink)(nil)
 	_ plugin.EndAcknowledger    = (*source)(nil)
+	_ plugin.Successor          = (*source)(nil)
 	_ plugin.Locator            = (*source)(nil)
 	_ plugin.TableNamer         = (*source)(nil)
 	_ plugin.BufferedWriter     = (*transactionWriter)(nil)

@@ -139,7 +139,15 @@ func (e *enumerator) begin(ctx context.Context, t *table) ([]partition, error) {
 		return nil, nil
 	}
 	lister := offsetLister{c: e.s.connection, client: e.client, topics: topics, ignoreNoLeader: e.s.ignoreNoLeader}
-	from, err := t.start.first(ctx, e.task, t.schema.Table(), lister)
+	handed, err := e.handedOffsets()
+	if err != nil {
+		return nil, err
+	}
+	start := t.start
+	if handed != nil {
+		start.mode = earliest
+	}
+	from, err := start.first(ctx, e.task, t.schema.Table(), lister)
 	if err != nil {
 		return nil, err
 	}
@@ -154,7 +162,7 @@ func (e *enumerator) begin(ctx context.Context, t *table) ([]partition, error) {
 		topic := topics[name]
 		e.known[t.schema.Table()][name] = foundTopic{ID: idOf(topic), Partitions: int32(len(topic.Partitions)), Ends: to[name]}
 		for _, n := range slices.Sorted(maps.Keys(topic.Partitions)) {
-			p := partition{Topic: name, Partition: n, ID: idOf(topic), From: from[name][n], To: -1, Earliest: t.start.mode == earliest}
+			p := partition{Topic: name, Partition: n, ID: idOf(topic), From: from[name][n], To: -1, Earliest: start.mode == earliest}
 			if lister.ignores(name, n) {
 				if !e.s.streaming {
 					e.task.ReportFor(t.schema.Table(), report.Difference{Code: report.InputSkipped,
@@ -166,6 +174,10 @@ func (e *enumerator) begin(ctx context.Context, t *table) ([]partition, error) {
 				_, known := from.of(name, n)
 				p.Earliest = !known
 				e.task.Log.Warn("a partition has no leader; it is read when it has one again", "topic", name, "partition", n, "offset", p.From)
+			}
+			if offset, ok := handed.of(name, n); ok {
+				p.From = offset
+				p.Earliest = false
 			}
 			if end, ok := to.of(name, n); ok {
 				p.To = max(end, p.From)

@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
@@ -24,6 +25,8 @@ type source struct {
 	skipExpired    bool          // on_expired_messages
 	ignoreNoLeader bool          // ignore_no_leader_partition
 	discovery      time.Duration // how often to look for new partitions; 0: never
+
+	handed json.RawMessage // plugin.Job.HandedPosition
 }
 
 var tableList = tables.Syntax{
@@ -39,6 +42,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	}
 	s := &source{connection: c, streaming: job.Streaming, commits: opts.Bool("commit_on_checkpoint"), skipExpired: opts.String("on_expired_messages") == skipErrors,
 		ignoreNoLeader: opts.Bool("ignore_no_leader_partition")}
+	s.handed = job.HandedPosition()
 	if every := opts.Int("partition-discovery.interval-millis"); every > 0 && s.streaming {
 		s.discovery = time.Duration(every) * time.Millisecond
 	}

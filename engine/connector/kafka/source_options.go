@@ -72,7 +72,7 @@ func formatNames() []string {
 
 func init() {
 	tables := tableOptions()
-	plugin.RegisterSource(&plugin.SourceFactory{New: newSource, Inspect: look, Connect: listTopics, Held: heldGroups, Spec: &option.Spec{
+	plugin.RegisterSource(&plugin.SourceFactory{New: newSource, Inspect: look, Connect: listTopics, Held: heldGroups, Position: position, Spec: &option.Spec{
 		Name:    "Kafka",
 		Summary: "Reads topics of Apache Kafka.",
 		Doc: "Each partition is read by one reader, in order. In BATCH mode, the job reads what the partitions have when it starts; in STREAMING mode, it waits for more. " +

@@ -127,6 +127,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	}
 	config.FollowsKeyless = db.followsKeyless
 	config.Has = job.Has
+	config.Handed = job.HandedPosition()
 	if err := config.ChoosePolicy(job, evolves); err != nil {
 		return nil, err
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 func init() {
-	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec(), New: newSource, Connect: connect, Exclusive: exclusiveID})
+	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec(), New: newSource, Connect: connect, Exclusive: exclusiveID, Position: cdc.Position})
 }
 
 // The startup modes and stop modes.

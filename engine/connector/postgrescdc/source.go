@@ -56,11 +56,15 @@ func newDatabase(job plugin.Job, opts *option.Values) (*database, jdbcsource.Cap
 	db := &database{conn: c, job: job.ID, user: o.User, mirror: job.Mirror, slot: opts.String("slot.name"), log: job.Log, keepsSlotContent: opts.String("startup.mode") == earliest}
 	db.rowLimit = job.RowLimit
 	db.publication = publication{name: db.slot, own: true}
+	if isHandedOver := job.Pipeline > 0 && job.Pipeline <= len(job.HandedOver); isHandedOver { // both stay SeaTunnel's
+		db.publication = publication{name: debeziumPublication}
+		db.keepsSlotContent = true
+	}
 	if d := opts.Object("debezium"); d != nil {
 		if name := d.String("publication.name"); name != "" {
 			db.publication.name = name
 		}
-		db.publication.own = d.String("publication.autocreate.mode") != disabled
+		db.publication.own = db.publication.own && d.String("publication.autocreate.mode") != disabled
 	}
 	return db, o, nil
 }
@@ -132,6 +136,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	config.Rules = inspected.Rules
 	config.FollowsKeyless = db.followsKeyless
 	config.Has = job.Has
+	config.Handed = job.HandedPosition()
 	config.Identify = identify
 	config.IdentifyColumns = identifyColumns
 	switch opts.String("startup.mode") {

@@ -8,7 +8,8 @@ import (
 )
 
 func init() {
-	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec(), New: newSource, Connect: connect, Slot: replicationSlot, Exclusive: exclusiveSlot})
+	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec(), New: newSource, Connect: connect, Slot: replicationSlot, Exclusive: exclusiveSlot,
+		Position: cdc.Position})
 }
 
 // The startup modes.

@@ -10,6 +10,8 @@ func (f Feature) In(release string) bool { return Includes(release, string(f)) }
 const (
 	// TargetRecords keeps a record of cutovers and loads in SQL targets.
 	TargetRecords Feature = "0.5.0"
+	// Handovers continues jobs from savepoints of SeaTunnel. An older node would start them over.
+	Handovers Feature = "0.5.0"
 	// ProvisionalCheckpoints saves the progress of batch jobs without checkpoint.interval.
 	ProvisionalCheckpoints Feature = "0.5.0"
 	// CopiedCursors keeps a copy of cursors and lists of delivered files in the state. An older node would not forget the copy.

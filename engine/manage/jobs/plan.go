@@ -95,6 +95,9 @@ func (s *Service) PlanRun(ctx context.Context, row state.Job, log *slog.Logger) 
 	}
 	common.FindConnection = s.Cluster.ConnectionsOf(row.ID)
 	p, err := s.buildStored(ctx, row, file, common)
+	if err == nil && p.HandedOver && !p.Has(release.Handovers) {
+		return nil, errHandoverWaits
+	}
 	if err != nil || row.Status != state.Initializing {
 		return p, err
 	}
@@ -180,6 +183,16 @@ func (s *Service) Prepare(ctx context.Context, j *submit.Job, log *slog.Logger) 
 	if common, err = s.withHistory(ctx, common, j.ID, j.Identity()); err != nil {
 		return nil, err
 	}
+	if err := s.takeOver(ctx, j); err != nil {
+		return nil, err
+	}
+	if j.Handover != "" { // it is not stored yet
+		taken, err := decodeHandover(j.Handover)
+		if err != nil {
+			return nil, err
+		}
+		common.HandedOver = taken.Positions
+	}
 	p, err := s.build(ctx, j.File, common)
 	if err != nil {
 		return nil, err
@@ -253,6 +266,11 @@ func (s *Service) pluginsOf(jobID string) plugin.Job {
 
 // withHistory adds what the checkpoints of a run and the earlier runs of the same job have left.
 func (s *Service) withHistory(ctx context.Context, common plugin.Job, jobID string, same submit.Identity) (plugin.Job, error) {
+	taken, err := s.handoverOf(ctx, jobID)
+	if err != nil {
+		return common, err
+	}
+	common.HandedOver = taken.Positions
 	common.ID = jobID
 	common.Identity = func(context.Context) (string, error) { return same.String(), nil }
 	common.Saved = checkpoint.EnumeratorStates(s.State, s.Blobs, jobID, common.HashKey)

@@ -31,6 +31,8 @@ type Service struct {
 	// Cluster is nil in local mode.
 	Cluster Cluster
 	Host    Host
+	// WithSeaTunnelStorage calls use with SeaTunnel's checkpoint storage, if there is one. If it is nil, that storage is Blobs.
+	WithSeaTunnelStorage func(ctx context.Context, use func(storage.Store) error) error
 
 	Seal  func(*conf.Node) (*conf.Node, error) // protects the secrets of a file before it is stored
 	Open  func(state.Job) (*job.File, error)   // reads a stored file, with its secrets if Seal has kept them

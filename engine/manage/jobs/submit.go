@@ -81,12 +81,12 @@ func (s *Service) Submit(ctx context.Context, j *submit.Job) (state.Job, error) 
 	switch {
 	case err != nil:
 		return state.Job{}, err
-	case restored == nil && j.Restore:
+	case restored == nil && j.Restore && j.Handover == "":
 		return state.Job{}, fmt.Errorf("job %s not found; seikan jobs lists the jobs that ran here", j.ID)
 	case restored != nil && savedjob.WithoutTemplates(next.Text) == restored.Text:
 		next.Text = restored.Text // the checkpoints of an earlier release must still recognize their file
 	}
-	return s.record(ctx, next, j.Op, restored)
+	return s.record(ctx, next, j, restored)
 }
 
 func (s *Service) submitToCluster(ctx context.Context, j *submit.Job) (row state.Job, err error) {
@@ -95,15 +95,18 @@ func (s *Service) submitToCluster(ctx context.Context, j *submit.Job) (row state
 		return row, err
 	}
 	restored, err := s.checkRestore(ctx, j, &next)
-	if err == nil && restored == nil { // as in SeaTunnel, restoring an unknown job starts it under the given ID
+	if err == nil && restored == nil { // as in SeaTunnel, restoring a job without any state starts it under the given ID
 		err = s.checkNew(ctx, j)
+	}
+	if err == nil {
+		err = s.takeOver(ctx, j)
 	}
 	if err != nil {
 		return row, err
 	}
 	failpoint.Point("job.submit.before")
 	err = s.Exclusively(ctx, &next, func() (err error) {
-		row, err = s.record(ctx, next, j.Op, restored)
+		row, err = s.record(ctx, next, j, restored)
 		return err
 	})
 	failpoint.Point("job.submit.after")
@@ -174,6 +177,9 @@ func (s *Service) checkRestore(ctx context.Context, j *submit.Job, next *state.S
 		return &h.Job, nil
 	}
 	r, err := submit.CanRestore(h, j.From, j.File)
+	if err == nil {
+		err = s.checkNotResumed(ctx, j.ID)
+	}
 	if err == nil && j.NoRepeat {
 		err = r.CheckNoRepeat(j.ID)
 	}
@@ -184,12 +190,16 @@ func (s *Service) checkRestore(ctx context.Context, j *submit.Job, next *state.S
 	return &h.Job, err
 }
 
-func (s *Service) record(ctx context.Context, next state.Submit, op string, restored *state.Job) (state.Job, error) {
+func (s *Service) record(ctx context.Context, next state.Submit, j *submit.Job, restored *state.Job) (state.Job, error) {
 	if restored != nil {
-		return s.State.Restart(ctx, next, op)
+		return s.State.Restart(ctx, next, j.Op)
 	}
 	next.RestoredFrom = ""
-	return s.State.CreateJob(ctx, next, op)
+	if j.Handover != "" {
+		next.RestoredFrom = state.FromSeaTunnel
+		next.Handover = j.Handover
+	}
+	return s.State.CreateJob(ctx, next, j.Op)
 }
 
 // Exclusively calls write, which must store run, unless run would take the replication slot or server ID of another job.

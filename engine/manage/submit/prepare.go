@@ -15,6 +15,8 @@ type Job struct {
 	Request
 	File *job.File
 	Env  plan.Env
+	// Handover is state.Submit.Handover. The job service sets it.
+	Handover string
 }
 
 // Parse reads the text of a request received over the network, without access to this machine's files and

@@ -148,15 +148,18 @@ func CanRestore(h History, from int64, file *job.File) (r Restore, err error) {
 	if start != nil {
 		r.From = fmt.Sprintf("%s %d", start.Kind, start.ID)
 		r.At = start.Triggered
+	} else if len(h.Runs) > 0 && h.Runs[0].RestoredFrom == state.FromSeaTunnel {
+		r.From = state.FromSeaTunnel
+		r.At = h.Runs[0].Submitted
 	}
 	before, err := ParseStored(h.Job, nil)
-	needsStoredFile := file == nil || start != nil
+	needsStoredFile := file == nil || r.From != ""
 	if err != nil && needsStoredFile {
 		return r, err
 	}
 	progress := writtenSince(h, start, len(r.Discarded) > 0)
 	r.addRewrittenSinks(cmp.Or(file, before), progress, lastPlan(h))
-	if file == nil || start == nil { // without saved state, any file is compatible
+	if file == nil || r.From == "" { // without saved state, any file is compatible
 		return r, nil
 	}
 	misfits, notes := compareFiles(before, file)

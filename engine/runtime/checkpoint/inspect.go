@@ -10,6 +10,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/plugin"
 	"seikan/storage"
 )
 
@@ -149,6 +150,16 @@ type Inspection struct {
 func Inspect(ctx context.Context, blobs storage.Store, name string) (Inspection, error) {
 	_, i, err := inspect(ctx, blobs, name)
 	return i, err
+}
+
+// Splits returns the splits that a manifest has left to read, or none if they are sealed.
+func Splits(ctx context.Context, blobs storage.Store, name string) ([]plugin.Split, error) {
+	m, _, err := inspect(ctx, blobs, name)
+	if err != nil || m.Sealed {
+		return nil, err
+	}
+	e, err := StateBlobs{Blobs: blobs}.LoadEnumeration(ctx, m.Enumeration)
+	return e.Splits, err
 }
 
 func inspect(ctx context.Context, blobs storage.Store, name string) (*Manifest, Inspection, error) {

@@ -73,6 +73,9 @@ func (g *Guard) readCutover(ctx context.Context, h *history, name, file string) 
 
 // isNew reports whether the run has neither prepared a table nor taken a checkpoint. So restoring a refused run evades no guard.
 func (g *Guard) isNew(ctx context.Context) (bool, error) {
+	if g.Plan.HandedOver {
+		return false, nil
+	}
 	if g.Jobs == nil || g.JobID == "" {
 		return true, nil
 	}

@@ -11,6 +11,7 @@ var (
 	_ plugin.DataReader         = (*source)(nil)
 	_ plugin.Releaser           = (*source)(nil)
 	_ plugin.SnapshotSource     = (*source)(nil)
+	_ plugin.Successor          = (*source)(nil)
 	_ plugin.TableNamer         = (*source)(nil)
 	_ plugin.VerbatimSource     = (*source)(nil)
 )

@@ -93,6 +93,9 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 
 // start decides where the log begins.
 func (e *enumerator) start(ctx context.Context) (err error) {
+	if e.source.handed != nil && e.task.First == 0 {
+		return e.startAtHandover(ctx)
+	}
 	e.Tables = e.source.capture.Tables()
 	preview := e.task.First != 0
 	if !preview { // a preview reads only the tables

@@ -2,6 +2,7 @@ package cdc
 
 import (
 	"context"
+	"encoding/json"
 	"slices"
 
 	"seikan/engine/format/changelog"
@@ -18,6 +19,8 @@ type Config struct {
 	Capture  Capture
 	// Start returns where the log begins; prepared is the result of Prepare. If it is nil, the tables are read first.
 	Start func(ctx context.Context, prepared Offset) (Offset, error)
+	// Handed is plugin.Job.HandedPosition. It takes precedence over Start.
+	Handed json.RawMessage
 	// Stop returns where the job ends; nil for never.
 	Stop func(ctx context.Context) (Offset, error)
 	// Changes says what happens when the columns of a table change. The default is Discard.
@@ -56,6 +59,7 @@ type source struct {
 	db              Database
 	capture         Capture
 	start           func(ctx context.Context, prepared Offset) (Offset, error)
+	handed          json.RawMessage
 	stop            func(ctx context.Context) (Offset, error)
 	changes         Policy
 	approval        schemachange.Policy
@@ -91,6 +95,7 @@ func NewSource(c Config) plugin.Source {
 		db:              c.Database,
 		capture:         c.Capture,
 		start:           c.Start,
+		handed:          c.Handed,
 		stop:            c.Stop,
 		changes:         c.Changes,
 		approval:        c.Approval,
