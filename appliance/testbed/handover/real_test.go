@@ -91,6 +91,7 @@ type workload struct {
 	source, target *database
 	messages       *topic
 	rounds         int
+	lowest         int // the lowest ID of a message
 }
 
 const (
@@ -100,7 +101,7 @@ const (
 )
 
 func newWorkload(t *testing.T) *workload {
-	w := &workload{t: t, target: newPostgres(t), messages: newTopic(t, partitions)}
+	w := &workload{t: t, target: newPostgres(t), messages: newTopic(t, partitions), lowest: -partitions * backlog}
 	w.source, _ = newRealSource(t)
 	w.source.createTables("a", "b", "events")
 	w.target.run("CREATE TABLE events (id int, v text); CREATE TABLE messages (id int)")
@@ -121,13 +122,13 @@ INSERT INTO b %[1]s DELETE FROM b WHERE id < %[3]d AND id %% 3 = 0; INSERT INTO 
 	return errors.Join(err, w.messages.produce(w.rounds%partitions, first, last))
 }
 
-// start changes the sources until stop is called.
-func (w *workload) start() (stop func()) {
+// repeat calls change until stop is called.
+func (w *workload) repeat(change func() error) (stop func()) {
 	var stopped atomic.Bool
 	var writer sync.WaitGroup
 	writer.Go(func() {
 		for !stopped.Load() {
-			if err := w.round(); err != nil {
+			if err := change(); err != nil {
 				w.t.Error(err)
 				return
 			}
@@ -174,9 +175,14 @@ func (w *workload) jobAt(shown string) string {
 
 // begin lets SeaTunnel copy the tables, and returns when it is delivering changes.
 func (w *workload) begin(p *peer, id, text string) (stop func()) {
+	stop = w.repeat(func() error { // the topic grows while SeaTunnel chooses its offsets
+		w.lowest--
+		return w.messages.produce(0, w.lowest, w.lowest)
+	})
 	p.submit(id, text)
 	w.target.awaitCopy(w.source, "a", "b", "events") // SeaTunnel would repeat the changes during its snapshot
-	stop = w.start()
+	stop()
+	stop = w.repeat(w.round)
 	w.awaitProgress()
 	return stop
 }
@@ -189,7 +195,7 @@ func (w *workload) awaitProgress() {
 func (w *workload) awaitEqual() {
 	w.t.Helper()
 	w.target.awaitCopy(w.source, "a", "b", "events")
-	w.target.awaitRange("messages", -partitions*backlog, w.rounds*rowsPerRound-1)
+	w.target.awaitRange("messages", w.lowest, w.rounds*rowsPerRound-1)
 }
 
 func TestARealJobContinuesWhileItsSourcesChange(t *testing.T) {
@@ -197,7 +203,7 @@ func TestARealJobContinuesWhileItsSourcesChange(t *testing.T) {
 	w := newWorkload(t)
 	s := newSite(t, 1)
 	p := startPeer(s, 1)
-	stop := w.begin(p, "1", w.job("read_limit.rows_per_second = 70")) // so that it stops inside transactions and partitions
+	stop := w.begin(p, "1", w.job("read_limit.rows_per_second = 70")) // so that it is behind at its savepoint
 	p.savepoint("1")
 	t.Log("events and messages at the savepoint:", w.target.run("SELECT (SELECT count(*) FROM events), (SELECT count(*) FROM messages)"))
 	check(t, s.node.Restore("1", w.job("")))
@@ -221,9 +227,10 @@ func TestTheRemediesOfRefusalsWorkInSeaTunnel(t *testing.T) {
 	p := startPeer(s, 1)
 	folder := t.TempDir()
 	text := func(env, sink string) string {
-		return jobText("checkpoint.interval = 1000\n"+env, source.capture("snapshot.split.size = 50", "a"),
-			target.sink("generate_sink_sql = true, database = target, table = a\n"+sink)+
-				fmt.Sprintf("LocalFile { path = %q, tmp_path = %q, file_format_type = json }", folder, filepath.Join(s.Dir, "staged")))
+		return jobText("checkpoint.interval = 1000\n"+env, source.capture("result_table_name = a, snapshot.split.size = 50", "a"),
+			target.sink("source_table_name = a, generate_sink_sql = true, database = target, table = a\n"+sink)+
+				fmt.Sprintf("LocalFile { source_table_name = a, path = %q, tmp_path = %q, file_format_type = json }",
+					folder, filepath.Join(s.Dir, "staged")))
 	}
 	const xa = "is_exactly_once = true, max_retries = 0, xa_data_source_class_name = com.mysql.cj.jdbc.MysqlXADataSource"
 	last := 3000
@@ -237,24 +244,30 @@ func TestTheRemediesOfRefusalsWorkInSeaTunnel(t *testing.T) {
 	p.submit("1", text("read_limit.rows_per_second = 20", xa))
 	target.await("SELECT count(*) > 0 FROM a", "1")
 	p.savepoint("1")
-	s.refuses("1", text("", xa), "snapshot of the tables is unfinished")
+	s.refuses("1", text("", ""), "snapshot of the tables is unfinished")
 
 	p.restore("1", text("", xa))
 	deliversAChange()
 	p.savepoint("1")
-	s.refuses("1", text("", xa), "state that may be uncommitted")
+	s.refuses("1", text("", ""), "state that may be uncommitted")
 
-	p.restore("1", text("", ""))
+	p.restore("1", text("read_limit.rows_per_second = 300", ""))
 	deliversAChange()
-	s.refuses("1", text("", xa), "not a savepoint")
+	last = 60_000
+	source.run("INSERT INTO a" + rows(10_000, last))
+	target.await("SELECT max(id) >= 10000 FROM a", "1")
+	s.refuses("1", text("", ""), "not a savepoint")
 	p.savepoint("1")
 
 	before := rowsIn(t, folder)
-	s.restore("1", text("", xa))
+	delivered, err := strconv.Atoi(target.run("SELECT max(id) FROM a"))
+	check(t, err)
+	t.Logf("SeaTunnel has stopped %d rows before the end of a transaction", last-delivered)
+	s.restore("1", text("", ""))
 	deliversAChange()
 	s.node.Run("seatunnel.sh", "-s", "1")
-	if added := rowsIn(t, folder) - before; added != 1 {
-		t.Errorf("the files have %d new rows, want 1", added)
+	if added := rowsIn(t, folder) - before; added != last-delivered {
+		t.Errorf("the files have %d new rows, want %d", added, last-delivered)
 	}
 }
 

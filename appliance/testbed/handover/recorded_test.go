@@ -49,15 +49,15 @@ func (s *site) store(id string, pipeline int, data []byte) {
 	})
 }
 
-// replay repeats the transaction at which mysql.ser was taken, with further changes after the last delivered row, which is 8. It
+// replay repeats the transaction at which mysql.ser was taken, with a statement of which three changes were delivered. It
 // returns the replacements that move a savepoint there.
-func replay(source *database) []string {
+func replay(source *database, statement string) []string {
 	source.createTables("a", "b", "other")
 	source.run("INSERT INTO b" + rows(1, 3))
 	end := strings.Fields(source.run("SHOW BINARY LOG STATUS"))
 	second := source.run("SELECT UNIX_TIMESTAMP()")
 	source.run("SET timestamp = " + second + "; BEGIN; INSERT INTO a" + rows(4, 5) + "INSERT INTO other" + rows(4, 5) +
-		"UPDATE b SET v = 'x'; INSERT INTO a" + rows(6, 10) + "DELETE FROM b WHERE id = 2; COMMIT")
+		"UPDATE b SET v = 'x';" + statement + "DELETE FROM b WHERE id = 2; COMMIT")
 	begin := strings.Fields(source.run(fmt.Sprintf("SHOW BINLOG EVENTS IN '%s' FROM %s LIMIT 1, 1", end[0], end[1])))[1]
 	return []string{
 		"binlog.000001", end[0],
@@ -91,8 +91,9 @@ var savepointName = regexp.MustCompile(`(?i)(\d+/\d+/\d+).*savepoint`)
 
 func TestMySQLContinuesInsideATransaction(t *testing.T) {
 	t.Parallel()
-	source := newMySQL(t, parts.Own(t, "mysql").Env, "handover")
-	moved := replay(source)
+	server := parts.Own(t, "mysql").Env
+	source := newMySQL(t, server, "handover")
+	moved := replay(source, "INSERT INTO a"+rows(6, 10))
 	target := newTarget(t)
 	s := newSite(t, 1)
 	sink := target.copies("schema_save_mode = RECREATE_SCHEMA, data_save_mode = DROP_DATA, is_exactly_once = true, " +
@@ -138,6 +139,7 @@ func TestMySQLContinuesInsideATransaction(t *testing.T) {
 	s.node.Run("seatunnel.sh", "-s", "1")
 
 	checkTwoPipelinesInLocalMode(s, source, moved)
+	checkChangedKey(s, newMySQL(t, server, newName()))
 
 	s.store("3", 1, recorded(t, "mysql", moved...))
 	source.run("ALTER TABLE a MODIFY v varchar(30)")
@@ -147,6 +149,17 @@ func TestMySQLContinuesInsideATransaction(t *testing.T) {
 	target.run("ALTER TABLE a ADD w int")
 	s.Submit(s.node, jobText("mirror = true", source.capture("", "a", "b"), target.copies("")))
 	target.awaitCopy(source, "a", "b")
+}
+
+// checkChangedKey hands over a job that has deleted the old row of an update, but has not inserted the new one.
+func checkChangedKey(s *site, source *database) {
+	moved := replay(source, "UPDATE b SET id = id + 10 ORDER BY id;")
+	target := newPostgres(s.t)
+	target.createTables("a", "b")
+	target.run("INSERT INTO b VALUES (11, 'x'), (12, 'kept')")
+	s.store("4", 1, recorded(s.t, "mysql", append(moved, "handover", source.name)...))
+	s.restore("4", jobText("", source.capture("", "a", "b"), target.copies("")))
+	target.await("SELECT * FROM b ORDER BY id", "11 x 12 kept 13 x")
 }
 
 func checkTwoPipelinesInLocalMode(s *site, source *database, moved []string) {

@@ -1,16 +1,19 @@
 package mysqlcdc
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
 )
 
 var _ cdc.SavepointLocator = (*database)(nil)
@@ -66,10 +69,10 @@ func (db *database) Locate(ctx context.Context, values map[string]string, tables
 	if err := db.checkUnaltered(ctx, from, tables); err != nil {
 		return h, err
 	}
-	h.Offset = from.text()
 	if saved.rows > 0 {
-		h.Skip, err = db.deliveredRows(ctx, saved, tables)
+		h, err = db.deliveredRows(ctx, saved, tables)
 	}
+	h.Offset = from.text()
 	return h, err
 }
 
@@ -82,7 +85,7 @@ func (db *database) boundaryBefore(ctx context.Context, saved savedOffset) (offs
 		return boundary, err
 	}
 	defer l.Close()
-	for l.at.pos < saved.pos || l.in.inner != nil { // the events of a compressed transaction have the same position
+	for l.at.pos < saved.pos || (l.inTransaction && l.in.inner != nil) { // the events of a compressed transaction have the same position
 		e, err := l.awaitEvent()
 		if err != nil {
 			return boundary, err
@@ -96,9 +99,6 @@ func (db *database) boundaryBefore(ctx context.Context, saved savedOffset) (offs
 		l.advanceTo(e)
 		if !l.inTransaction {
 			boundary = l.at
-		}
-		if !l.inTransaction && l.at.pos >= saved.pos {
-			break
 		}
 	}
 	if l.at.compareFiles(saved.offset) != 0 || !l.hasRead(saved.gtids) {
@@ -141,62 +141,74 @@ func (db *database) checkUnaltered(ctx context.Context, from offset, tables []*r
 	return err
 }
 
-// deliveredRows returns cdc.Handover.Skip.
-func (db *database) deliveredRows(ctx context.Context, saved savedOffset, tables []*record.Schema) (total int64, _ error) {
+// deliveredRows returns Skip and MayRepeat of a cdc.Handover.
+func (db *database) deliveredRows(ctx context.Context, saved savedOffset, tables []*record.Schema) (h cdc.Handover, _ error) {
 	l, err := db.openAt(ctx, offset{file: saved.file, pos: saved.pos, server: db.server()}, tables, randomID)
 	if err != nil {
-		return 0, err
+		return h, err
 	}
 	defer l.Close()
-	for index := uint64(0); ; {
+	for index := uint64(0); index <= saved.event; {
 		e, err := l.awaitEvent()
 		if err != nil {
-			return 0, err
+			return h, err
 		}
 		if e.kind == rotateEvent || e.kind == formatEvent { // each connection begins with these
 			continue
 		}
 		if err := l.read(ctx, e); err != nil {
-			return 0, err
+			return h, err
 		}
-		changes, rowsEach, err := l.countChanges()
+		isLast := index == saved.event
+		limit := uint64(math.MaxUint64)
+		if isLast {
+			limit = saved.rows
+		}
+		changes, rows, err := l.skipChanges(limit)
 		if err != nil {
-			return 0, err
+			return h, err
 		}
-		if l.inTransaction && index < saved.event {
-			total += changes * rowsEach
-			index++
-			continue
+		matches := changes == saved.rows && e.time.Unix() == int64(saved.second) && uint64(l.in.server) == saved.origin
+		if !l.inTransaction || (isLast && !matches) {
+			return h, saved.mismatch()
 		}
-		isSameEvent := e.time.Unix() == int64(saved.second) && uint64(l.in.server) == saved.origin
-		if !isSameEvent || changes < int64(saved.rows) {
-			return 0, saved.mismatch()
-		}
-		return total + int64(saved.rows)*rowsEach, nil
+		h.Skip += rows
+		index++
 	}
+	// Debezium makes a delete and an insert of this, with the same position. The savepoint may be between them.
+	if changesKey(tables[l.out.Table], l.out) {
+		h.Skip--
+		h.MayRepeat = true
+	}
+	return h, nil
 }
 
-// countChanges consumes the changes that the last event has made to the tables.
-func (l *log) countChanges() (changes, rowsEach int64, _ error) {
+// skipChanges counts up to limit changes that the last event has made to the tables, and leaves the last of them in l.out.
+func (l *log) skipChanges(limit uint64) (changes uint64, rows int64, _ error) {
 	for _, e := range l.queue {
 		if e.Kind == cdc.Broken {
 			return 0, 0, e.Err
 		}
 	}
-	rows := l.rows
+	pending := l.rows
 	l.rows = nil
 	l.queue = nil
-	if rows == nil {
-		return 0, 0, nil
-	}
-	rowsEach = 1
-	if rows.kind == cdc.Update {
-		rowsEach = 2
-	}
-	for {
-		if more, err := rows.next(&l.out); !more {
-			return changes, rowsEach, err
+	for pending != nil && changes < limit {
+		if more, err := pending.next(&l.out); !more {
+			return changes, rows, err
 		}
 		changes++
+		rows++
+		if pending.kind == cdc.Update {
+			rows++
+		}
 	}
+	return changes, rows, nil
+}
+
+func changesKey(t *record.Schema, e cdc.Event) bool {
+	return e.Kind == cdc.Update && slices.ContainsFunc(schemadiff.Key(t), func(column string) bool {
+		i := t.Index(column)
+		return !bytes.Equal(e.Before[i], e.After[i])
+	})
 }

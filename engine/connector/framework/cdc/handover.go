@@ -114,7 +114,7 @@ func (e *enumerator) startAtHandover(ctx context.Context) error {
 	if h.MayRepeat && !e.task.Overwrites {
 		e.task.Report(report.Difference{
 			Code:   report.RowsRepeated,
-			Cause:  "the job continues at SeaTunnel's replication slot, so the last transactions before the savepoint may be written twice",
+			Cause:  "SeaTunnel's position is not exact, so the last changes before its savepoint may be written twice",
 			Remedy: "remove the repeated rows from the target, or use one that replaces rows by their key",
 		})
 	}
