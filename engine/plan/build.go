@@ -68,7 +68,7 @@ func build(ctx context.Context, file *job.File, common plugin.Job, schemas *sche
 	wired := known && problems.Err() == nil
 	if wired {
 		b.planSources(sources)
-		b.planTransforms(order)
+		order = b.planTransforms(order)
 	} else {
 		b.checkOptions(slices.Concat(sources, transforms, sinks))
 	}

@@ -15,7 +15,8 @@ import (
 // tableChoice says which options of a transform's block apply to each table: an entry of table_transform, those of the
 // block itself, or none.
 type tableChoice struct {
-	options  []*option.Values // as many as tables
+	options  []*option.Values         // as many as tables
+	further  map[int][]*option.Values // the entries that follow those options, by the position of the table
 	warnings conf.Diagnostics
 	strict   bool // a table that passes unchanged by mistake would leak values, so the warnings are errors
 }
@@ -23,7 +24,8 @@ type tableChoice struct {
 // chooseTables returns the options of a transform for each of its input tables. origin is the source that has named
 // them, or nil. A name or a pattern that finds no table is tried on their qualified names.
 func chooseTables(o *option.Values, tables []*record.Schema, origin plugin.Source, strict bool) (*tableChoice, error) {
-	out := &tableChoice{options: make([]*option.Values, len(tables)), strict: strict}
+	out := &tableChoice{options: make([]*option.Values, len(tables)), further: map[int][]*option.Values{}, strict: strict}
+	o.Ignore(plugin.RuleMatchMode, "table_transform lists no table twice")
 	names := make([]string, len(tables))
 	qualifier := plugin.ResolveSource(origin).Qualifier
 	qualified := make([][]string, len(tables))
@@ -55,8 +57,9 @@ func chooseTables(o *option.Values, tables []*record.Schema, origin plugin.Sourc
 			out.warn(entry, plugin.TablePath, label, "no table %q reaches this transform", path)
 			continue
 		}
-		if strict && out.options[i] != nil && out.options[i] != o {
-			out.warn(entry, plugin.TablePath, advice.Text("list all of its columns in one entry"), "table %q is listed twice", path)
+		if out.options[i] != nil && out.options[i] != o {
+			out.addRepeated(o, i, entry)
+			continue
 		}
 		out.options[i] = entry
 	}
@@ -68,6 +71,22 @@ func chooseTables(o *option.Values, tables []*record.Schema, origin plugin.Sourc
 		}
 	}
 	return out, nil
+}
+
+// addRepeated takes an entry for a table that already has one.
+func (c *tableChoice) addRepeated(o *option.Values, table int, entry *option.Values) {
+	o.Ignore(plugin.RuleMatchMode, "")
+	switch mode := o.String(plugin.RuleMatchMode); {
+	case mode == plugin.AllMatch:
+		c.further[table] = append(c.further[table], entry)
+	case c.strict:
+		c.warn(entry, plugin.TablePath, advice.Text("list all of its columns in one entry"),
+			"table %q is listed twice", entry.String(plugin.TablePath))
+		entry.ReadAll()
+	case mode == plugin.FirstMatch: // Unused reports the options of the entry
+	default:
+		c.options[table] = entry
+	}
 }
 
 // applyPattern applies the options of the block to the tables that table_match_regex matches.
@@ -117,7 +136,9 @@ func (c *tableChoice) warn(o *option.Values, key string, label *advice.Message, 
 func conversionsByTable(f *plugin.TransformFactory, o *option.Values) plugin.Conversions {
 	ofEntries := map[string]plugin.Conversions{}
 	for _, entry := range o.Objects(plugin.TableTransform) {
-		ofEntries[entry.String(plugin.TablePath)] = f.Conversions(entry)
+		if path := entry.String(plugin.TablePath); ofEntries[path] == nil || !o.Given(plugin.RuleMatchMode) {
+			ofEntries[path] = f.Conversions(entry)
+		}
 	}
 	re, err := regex.Full(o.String(plugin.TableMatchRegex), 0)
 	if err != nil { // chooseTables reports it

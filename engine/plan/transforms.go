@@ -141,51 +141,88 @@ func (b *builder) inputs(n *node) []*record.Schema {
 	return out
 }
 
-// planTransforms plans each transform for all tables that reach it. order is topological.
-func (b *builder) planTransforms(order []*node) {
+// planTransforms plans each transform for all tables that reach it. order is topological, and so is the result, which also has the
+// nodes for further rules.
+func (b *builder) planTransforms(order []*node) (all []*node) {
 	for _, n := range order {
-		f, _ := plugin.FindTransform(n.name)
-		o, ok := b.parse(f.Spec, n.block)
-		in := b.inputs(n)
-		if !ok || len(in) == 0 {
-			continue
-		}
-		tn := &TransformNode{Action: fmt.Sprintf("Transform[%d]-%s", n.index, n.name), Factory: f, Options: o, Job: b.job(b.parallelism(n))}
-		tn.Job.Source = b.sourceOf(n)
-		for _, s := range in {
-			tn.Job.Tables = append(tn.Job.Tables, s.Table())
-		}
-		for _, p := range n.parents {
-			if p.output != "" {
-				tn.Job.Inputs = append(tn.Job.Inputs, p.output)
-			}
-		}
-		choice, err := chooseTables(o, in, b.originOf(n), isMask(n))
-		if err != nil {
-			b.problems.AddErr(n.at, err)
-			continue
-		}
-		if f.CheckInputs != nil {
-			b.problems.AddErr(n.at, f.CheckInputs(b.ctx, tn.Job, in, o))
-		}
-		for i, s := range in {
-			t, err := b.transformTable(tn, s, choice.options[i])
-			if err != nil {
-				b.problems.AddErr(n.at, forTable(s, len(in), withPluginName(n, err)))
-				break
-			}
-			tn.Tables = append(tn.Tables, t)
-		}
-		if len(tn.Tables) < len(in) {
-			continue
-		}
-		*b.problems = append(*b.problems, o.Unused()...)
-		*b.problems = append(*b.problems, choice.warnings...)
-		if b.mergeable(n, tn) {
-			b.transform[n], b.tables[n] = tn, tn.Output()
-			b.reportMergedZones(tn)
+		all = append(all, n)
+		choice := b.planTransform(n)
+		for choice != nil && len(choice.further) > 0 {
+			n, choice = b.planFurtherRules(n, choice)
+			all = append(all, n)
 		}
 	}
+	return all
+}
+
+// planTransform plans a block with the first rule for each table. It returns nil after an error.
+func (b *builder) planTransform(n *node) *tableChoice {
+	f, _ := plugin.FindTransform(n.name)
+	o, ok := b.parse(f.Spec, n.block)
+	in := b.inputs(n)
+	if !ok || len(in) == 0 {
+		return nil
+	}
+	o.DropOnceIgnored(func(a option.Addition) bool { return b.keepsIgnoring(n, a) })
+	tn := &TransformNode{Action: fmt.Sprintf("Transform[%d]-%s", n.index, n.name), Factory: f, Options: o, Job: b.job(b.parallelism(n))}
+	tn.Job.Source = b.sourceOf(n)
+	for _, s := range in {
+		tn.Job.Tables = append(tn.Job.Tables, s.Table())
+	}
+	for _, p := range n.parents {
+		if p.output != "" {
+			tn.Job.Inputs = append(tn.Job.Inputs, p.output)
+		}
+	}
+	choice, err := chooseTables(o, in, b.originOf(n), isMask(n))
+	if err != nil {
+		b.problems.AddErr(n.at, err)
+		return nil
+	}
+	if f.CheckInputs != nil {
+		b.problems.AddErr(n.at, f.CheckInputs(b.ctx, tn.Job, in, o))
+	}
+	if !b.transformTables(n, tn, in, choice) {
+		return nil
+	}
+	return choice
+}
+
+// keepsIgnoring reports whether the job began with a release that ignored an option, and warns if so.
+func (b *builder) keepsIgnoring(n *node, a option.Addition) bool {
+	keeps, err := b.common.KeepsTableNames(b.ctx)
+	if err != nil {
+		b.reportFailure(n, err)
+		return false
+	}
+	if keeps {
+		b.problems.Add(conf.Diagnostic{Pos: a.Pos, Warning: true, Cause: ErrOldTarget,
+			Help: "remove the option or, to apply it, start the job under a new job.name"}.
+			Saying("the job keeps its result from before release 0.5.0, for which option %q of %s is ignored", a.Key, a.Owner))
+	}
+	return keeps
+}
+
+// transformTables completes tn, and makes it the plan of n. It returns false after an error.
+func (b *builder) transformTables(n *node, tn *TransformNode, in []*record.Schema, choice *tableChoice) bool {
+	for i, s := range in {
+		t, err := b.transformTable(tn, s, choice.options[i])
+		if err != nil {
+			b.problems.AddErr(n.at, forTable(s, len(in), withPluginName(n, err)))
+			return false
+		}
+		tn.Tables = append(tn.Tables, t)
+	}
+	if len(choice.further) == 0 {
+		*b.problems = append(*b.problems, tn.Options.Unused()...)
+	}
+	*b.problems = append(*b.problems, choice.warnings...)
+	if !b.mergeable(n, tn) {
+		return false
+	}
+	b.transform[n], b.tables[n] = tn, tn.Output()
+	b.reportMergedZones(tn)
+	return true
 }
 
 // forTable adds to a problem which of several tables it is about.

@@ -141,7 +141,8 @@ func transformTexts(spec *option.Spec, opts *option.Values, aspect change.Aspect
 	for _, o := range spec.Options {
 		selectsTables := o.Key == plugin.TableTransform || o.Key == plugin.TableMatchRegex
 		connects := o.Defines == "" && (o.Sensitive || o.Group == option.Connection)
-		if selectsTables || connects || o.Defines == change.Nothing {
+		dropped := o.OnceIgnored && !opts.Given(o.Key)
+		if selectsTables || connects || dropped || o.Defines == change.Nothing {
 			continue
 		}
 		if o.Sensitive && opts.Given(o.Key) { // usually a variable, whose value is what matters

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
@@ -103,17 +104,33 @@ const (
 	TableMatchRegex = "table_match_regex"
 	TableTransform  = "table_transform"
 	TablePath       = "table_path" // in table_transform
+	RuleMatchMode   = "rule_match_mode"
 )
 
-// perTable adds TableMatchRegex and TableTransform to the spec of a transform.
+// The values of RuleMatchMode.
+const (
+	FirstMatch = "FIRST_MATCH"
+	AllMatch   = "ALL_MATCH"
+)
+
+// CheckLaterValue returns a problem with an option if the cluster has nodes without release.LaterTransformValues.
+func CheckLaterValue(job Job, opts *option.Values, key string) error {
+	if job.Has(release.LaterTransformValues) {
+		return nil
+	}
+	return opts.Problem(key, "upgrade all nodes first", "this value requires release %s on all nodes", string(release.LaterTransformValues))
+}
+
+// perTable adds TableMatchRegex, TableTransform and RuleMatchMode to the spec of a transform.
 func perTable(spec *option.Spec) {
 	own := append([]option.Option{{Key: TablePath, Main: true, Type: option.String, Group: option.Table,
 		Doc: "The table, as `database.table` or `database.schema.table`."}}, spec.Options...)
-	spec.Unsupported = append(spec.Unsupported,
-		option.Unsupported{Key: "rule_match_mode", Instead: "list each table once in table_transform, and add a transform for each further rule"})
 	spec.Options = append(slices.Clip(spec.Options),
 		option.Option{Key: TableMatchRegex, Type: option.String, Default: ".*", Group: option.Table, Example: `shop\\.order.*`,
 			Doc: "Which tables the options of this block apply to, if the input has several: a regular expression for the whole name, such as `shop.orders`. Other tables pass unchanged."},
 		option.Option{Key: TableTransform, Type: option.Objects, Group: option.Table, Fields: own, Rules: append([]option.Rule{option.Required(TablePath)}, spec.Rules...), PerTable: true,
-			Doc: "Per-table options, which override those of the block."})
+			Doc: "Per-table options, which override those of the block."},
+		option.Option{Key: RuleMatchMode, Type: option.Enum, Choices: []string{FirstMatch, AllMatch}, Group: option.Table,
+			Inherited: true, Since: "0.5.0", OnceIgnored: true, Defines: change.Nothing,
+			Doc: "Which entries apply if `table_transform` lists a table several times: the first, or all in their order. Without it, the last one does."})
 }

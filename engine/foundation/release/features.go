@@ -22,6 +22,8 @@ const (
 	SurveyedTargets Feature = "0.5.0"
 	// QueryTableNames names the rows of a query after the table that it reads.
 	QueryTableNames Feature = "0.5.0"
+	// LaterTransformValues allows lists of paths in JsonPath, SourceTimestamp in Metadata, and the model provider ZHIPU.
+	LaterTransformValues Feature = "0.5.0"
 	// StampedFiles records in each position the version of the file, and saves the pieces of large files before a ledger names them.
 	StampedFiles Feature = "0.5.0"
 	// TableFolders refuses to use the folder of a Delta, Hudi, Iceberg or Paimon table as a plain one.

@@ -36,3 +36,23 @@ func (v *Values) AddedAfter(oldest string) []Addition {
 	}
 	return out
 }
+
+// DropOnceIgnored asks drop about each OnceIgnored option that the block and its nested blocks set. If the answer is true, the option
+// counts as not given from then on. Raw still has it.
+func (v *Values) DropOnceIgnored(drop func(Addition) bool) {
+	for i := range v.options {
+		o := &v.options[i]
+		g := v.given[o.Key]
+		if g == nil || g.isDefault(o) {
+			continue
+		}
+		isNew := o.OnceIgnored && (o.Since != "" || v.raw.Lookup(o.Key) == nil)
+		if isNew && drop(Addition{Key: o.Key, Owner: v.owner, Since: o.Since, Pos: g.field.KeyPos}) {
+			delete(v.given, o.Key)
+			continue
+		}
+		for _, nested := range g.objects {
+			nested.DropOnceIgnored(drop)
+		}
+	}
+}

@@ -74,6 +74,9 @@ type Option struct {
 	// Since is the release that introduced the option; "" for 0.2.0 and earlier. Older nodes would ignore the option, so a cluster
 	// refuses it until all of its nodes are upgraded.
 	Since string
+	// OnceIgnored indicates that releases before 0.5.0 ran a transform without the option, although it changes the result. A job that
+	// such a release began keeps doing so. Without Since, this only concerns the values that are Inherited.
+	OnceIgnored bool
 	// Defines is the aspect of a target's contents that the option decides. A job whose option changes copies the affected tables
 	// again. If Defines is "", the planner goes by the option's name and group; see engine/plan/aspects.go.
 	Defines change.Aspect

@@ -33,8 +33,8 @@ var spec = &option.Spec{
 				{Key: "field_name", Main: true, Type: option.String, Doc: "Column to check."},
 				{Key: "rules", Type: option.Objects, Doc: "Several rules for the column.", Fields: ruleOptions, Rules: append([]option.Rule{option.Required("rule_type")}, ruleRules...)},
 			}, ruleOptions...)},
-		{Key: wayKey, Group: option.Errors, Main: true, Type: option.Enum, Choices: []string{fail, skip, route}, Default: fail, Doc: "What happens to a row that breaks a rule: FAIL rejects it, SKIP drops it, ROUTE_TO_TABLE writes it to another table."},
-		{Key: tableKey, OnlyWith: wayKey + " = " + route, Group: option.Errors, Type: option.String, Doc: "Table for such rows. It is in the database and schema of the input table, unless the name has its own.", Example: "bad_rows"},
+		{Key: wayKey, Inherited: true, OnceIgnored: true, Group: option.Errors, Main: true, Type: option.Enum, Choices: []string{fail, skip, route}, Default: fail, Doc: "What happens to a row that breaks a rule: FAIL rejects it, SKIP drops it, ROUTE_TO_TABLE writes it to another table."},
+		{Key: tableKey, Inherited: true, OnceIgnored: true, OnlyWith: wayKey + " = " + route, Group: option.Errors, Type: option.String, Doc: "Table for such rows. It is in the database and schema of the input table, unless the name has its own.", Example: "bad_rows"},
 	},
 	Rules: []option.Rule{option.Required("field_rules"), option.RequiredIf(wayKey, []string{route}, tableKey)},
 	Example: `DataValidator {

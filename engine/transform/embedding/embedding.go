@@ -50,6 +50,9 @@ type transform struct {
 }
 
 func open(_ context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Transform, error) {
+	if err := model.CheckProvider(job, opts); err != nil {
+		return nil, err
+	}
 	client, err := model.Open(model.Embeddings, opts, job.Log)
 	if err != nil {
 		return nil, err
@@ -57,6 +60,9 @@ func open(_ context.Context, job plugin.Job, input *record.Schema, opts *option.
 	t := &transform{input: input, client: client, size: int(opts.Int("single_vectorized_input_number"))}
 	var added []record.Column
 	for _, p := range opts.Map("vectorization_fields") {
+		if !opts.Tree("vectorization_fields").Get(p.Key).Value.Scalar() {
+			return nil, opts.Problem("vectorization_fields", "vector = text", "%s: multimodal embedding is not supported; name a column with text", p.Key)
+		}
 		i, err := column.Find(input, opts, "vectorization_fields", p.Value)
 		if err != nil {
 			return nil, err

@@ -116,3 +116,20 @@ func TestBadOptionsAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestOtherDimensionsAndImagesAreRefused(t *testing.T) {
+	t.Parallel()
+	options, _ := serve(t)
+	input := transformtest.Schema(t, "id bigint", "a string", "b string")
+	in := transformtest.Batch(t, input, rows)
+	tr := transformtest.MustOpen(t, "Embedding", input, options+"vectorization_fields { v = a }, dimension = 2")
+	transformtest.Apply(t, tr, plugintest.Task(t, 1), in)
+	tr = transformtest.MustOpen(t, "Embedding", input, options+"vectorization_fields { v = a }, dimension = 3")
+	if _, err := tr.Apply(t.Context(), plugintest.Task(t, 1), in); !retry.IsPermanent(err) || !strings.Contains(err.Error(), "dimension is 3") {
+		t.Error(err)
+	}
+	_, err := transformtest.Open(t, "Embedding", input, options+"vectorization_fields { v { field = a, modality = png } }")
+	if err == nil || !strings.Contains(err.Error(), "multimodal") {
+		t.Error(err)
+	}
+}

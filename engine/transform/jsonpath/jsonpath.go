@@ -7,6 +7,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -39,7 +40,7 @@ var spec = &option.Spec{
 		{Key: "columns", Main: true, Type: option.Objects, Doc: "Values to extract.", Rules: []option.Rule{option.Required("src_field", "path", "dest_field")},
 			Fields: []option.Option{
 				{Key: "src_field", Main: true, Type: option.String, Doc: "Column with the JSON: STRING, BYTES in UTF-8, ARRAY, MAP, or ROW, which is read as an array of its values."},
-				{Key: "path", Main: true, Type: option.String, Doc: "Path of the value.", Example: "$.data.items[0].name"},
+				{Key: "path", Main: true, Type: option.String, Doc: "Path of the value. With a list of paths, `dest_field` and `dest_type` are lists of the same length.", Example: "$.data.items[0].name"},
 				{Key: "dest_field", Main: true, Type: option.String, Doc: "Name of the column; one that exists is overwritten."},
 				{Key: "dest_type", Main: true, Type: option.String, Default: "string", Doc: "Type of the column, as in a schema."},
 				{Key: "column_error_handle_way", Group: option.Errors, Type: option.Enum, Choices: []string{fail, skip, skipRow}, Doc: "What happens if the column gets no value."},
@@ -71,20 +72,23 @@ type target struct {
 	missing string // fail, skip or skipRow
 }
 
-func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Values) (plugin.Transform, error) {
+func open(_ context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Transform, error) {
 	t := &transform{}
 	var added []record.Column
 	docs := map[int]*document{}
 	for _, c := range opts.Objects("columns") {
-		if err := column.CheckName(c, "dest_field", c.String("dest_field")); err != nil {
-			return nil, err
-		}
-		p, err := newTarget(input, c, opts.String("row_error_handle_way"), docs)
+		all, err := extractions(job, c)
 		if err != nil {
 			return nil, err
 		}
-		t.columns = append(t.columns, p)
-		added = append(added, record.Column{Name: c.String("dest_field"), Type: p.dest, Length: &columnLength})
+		for _, e := range all {
+			p, err := newTarget(input, c, e, opts.String("row_error_handle_way"), docs)
+			if err != nil {
+				return nil, err
+			}
+			t.columns = append(t.columns, p)
+			added = append(added, record.Column{Name: e.name, Type: p.dest, Length: &columnLength})
+		}
 	}
 	if len(added) == 0 {
 		return nil, opts.Problem("columns", "at least one column", "the list is empty")
@@ -93,7 +97,49 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 	return t, nil
 }
 
-func newTarget(input *record.Schema, c *option.Values, rowWay string, docs map[int]*document) (*target, error) {
+// extraction is one path of an entry of columns, with its column.
+type extraction struct{ path, name, typ string }
+
+// extractions returns what an entry of columns asks for.
+func extractions(job plugin.Job, c *option.Values) ([]extraction, error) {
+	var lists [3][]string
+	for i, key := range []string{"path", "dest_field", "dest_type"} {
+		var err error
+		if lists[i], err = oneOrSeveral(job, c, key); err != nil {
+			return nil, err
+		}
+		if len(lists[i]) != len(lists[0]) {
+			return nil, c.Problem(key, "a list with an element for each path", "it has %d values for %d paths", len(lists[i]), len(lists[0]))
+		}
+	}
+	out := make([]extraction, len(lists[0]))
+	for i := range out {
+		out[i] = extraction{path: lists[0][i], name: lists[1][i], typ: lists[2][i]}
+		if err := column.CheckName(c, "dest_field", out[i].name); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}
+
+// oneOrSeveral returns the text of an option or, if it is a list, those of its elements.
+func oneOrSeveral(job plugin.Job, c *option.Values, key string) (texts []string, err error) {
+	whole := c.String(key)
+	f := c.Raw().Lookup(key)
+	if f == nil || f.Value.Kind != conf.List {
+		return []string{whole}, nil
+	}
+	for _, item := range f.Value.Items {
+		text := item.Text
+		if !item.Scalar() { // the type of a row
+			text = string(conf.JSON(item))
+		}
+		texts = append(texts, text)
+	}
+	return texts, plugin.CheckLaterValue(job, c, key)
+}
+
+func newTarget(input *record.Schema, c *option.Values, e extraction, rowWay string, docs map[int]*document) (*target, error) {
 	i, err := column.Find(input, c, "src_field", c.String("src_field"))
 	if err != nil {
 		return nil, err
@@ -107,10 +153,10 @@ func newTarget(input *record.Schema, c *option.Values, rowWay string, docs map[i
 		return nil, c.Problem("src_field", "STRING, BYTES, ARRAY, MAP or ROW", "column %q of type %s holds no JSON", input.Columns[i].Name, t)
 	}
 	p := &target{doc: docs[i], missing: c.String("column_error_handle_way")}
-	if p.path, err = jsonpath.Parse(c.String("path")); err != nil {
+	if p.path, err = jsonpath.Parse(e.path); err != nil {
 		return nil, c.Problem("path", "a JSONPath", "%v", err)
 	}
-	if p.dest, err = record.ParseType(c.String("dest_type")); err != nil {
+	if p.dest, err = record.ParseType(e.typ); err != nil {
 		return nil, c.Problem("dest_type", "a type", "%v", err)
 	}
 	p.append = textvalue.JSONAppender(p.dest, textvalue.Options{})

@@ -192,3 +192,14 @@ func TestBadOptionsAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestListsOfPathsFillAColumnEach(t *testing.T) {
+	t.Parallel()
+	input := transformtest.Schema(t, "doc string")
+	tr := transformtest.MustOpen(t, "JsonPath", input,
+		`columns = [{ src_field = doc, path = ["$[1]", "$[0]"], dest_field = [x, y], dest_type = [boolean, int] }]`)
+	got := transformtest.Apply(t, tr, plugintest.Task(t, 1), transformtest.Batch(t, input, `[{"doc": "[7,true]"}]`))
+	if columns := transformtest.Columns(tr.Schema()); got != "+I|[7,true]|true|7" || columns != "doc STRING, x BOOLEAN, y INT" {
+		t.Errorf("got %q in %s", got, columns)
+	}
+}

@@ -158,6 +158,12 @@ func spelled(value []byte, t record.Type) []byte {
 	return textvalue.AppendJSONString(nil, string(number))
 }
 
+// isTrueOrFalse reports whether a JSON value is a boolean, or a string with nothing but its name.
+func isTrueOrFalse(value []byte) bool {
+	word := strings.ToLower(strings.Trim(string(value), `"`))
+	return word == "true" || word == "false"
+}
+
 // single returns the only element of an array or object, such as {"answer": 3}, and any other value as it is.
 func single(value []byte) []byte {
 	var list []json.RawMessage

@@ -34,6 +34,8 @@ var spec = &option.Spec{
 		{Key: "inference_columns", Main: true, Type: option.List, Doc: "Columns the model sees; all of them when not given."},
 		{Key: "output_column_name", Main: true, Type: option.String, Default: "llm_output", Doc: "Name of the column; one that exists is overwritten."},
 		{Key: "output_data_type", Main: true, Type: option.Enum, Choices: []string{"STRING", "INT", "BIGINT", "DOUBLE", "BOOLEAN"}, Default: "STRING", Doc: "Type of the answers."},
+		{Key: "strict_boolean_output", OnlyWith: "output_data_type = BOOLEAN", Type: option.Bool, Default: false, Since: "0.5.0", OnceIgnored: true,
+			Doc: "Rejects a row unless its answer is `true` or `false`, in any case. Otherwise, answers such as `yes`, `1` and null are accepted too."},
 	}, model.Options(model.Chat)...),
 	Rules: append([]option.Rule{option.Required("prompt")}, model.Rules...),
 	Example: `LLM {
@@ -53,10 +55,14 @@ type transform struct {
 	prompt string
 	places []int // indexes of the columns that the model sees
 	output record.Column
-	size   int // rows per request
+	size   int  // rows per request
+	strict bool // an answer must be true or false
 }
 
 func open(_ context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Transform, error) {
+	if err := model.CheckProvider(job, opts); err != nil {
+		return nil, err
+	}
 	client, err := model.Open(model.Chat, opts, job.Log)
 	if err != nil {
 		return nil, err
@@ -69,6 +75,7 @@ func open(_ context.Context, job plugin.Job, input *record.Schema, opts *option.
 		input: input, client: client, size: int(opts.Int("process_batch_size")),
 		output: record.Column{Name: opts.String("output_column_name"), Type: typ},
 	}
+	t.strict = typ.Kind == record.Boolean && opts.Bool("strict_boolean_output")
 	t.prompt = opts.String("prompt") + "\n\nThe input is a JSON array of rows. Answer with one JSON array and nothing else: it has exactly one element for each row, in the same order, each of type " +
 		strings.ToLower(typ.String()) + ", or null if there is no answer."
 	names := opts.List("inference_columns")
@@ -111,9 +118,18 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 	defer b.Release()
 	read := textvalue.JSONAppender(t.output.Type, textvalue.Options{})
 	for i, answer := range answers {
-		if answer == nil {
+		var err error
+		switch {
+		case answer == nil:
 			b.AppendNull()
-		} else if err := read(b, spelled(answer, t.output.Type)); err != nil {
+		case t.strict && !isTrueOrFalse(answer):
+			b.AppendNull()
+			err = advice.Errorf("the answer %s is neither true nor false; change the prompt, or remove strict_boolean_output",
+				advice.Value(excerpt(string(answer))))
+		default:
+			err = read(b, spelled(answer, t.output.Type))
+		}
+		if err != nil {
 			if err := reject(i, err); err != nil {
 				return nil, model.InTable(t.input, err)
 			}

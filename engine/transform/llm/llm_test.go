@@ -164,3 +164,15 @@ func TestBadOptionsAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestStrictBooleansRejectOtherAnswers(t *testing.T) {
+	t.Parallel()
+	options, _ := serve(t, func([]map[string]any) string { return `[true, "FALSE", "yes", null, " true "]` })
+	input := transformtest.Schema(t, "id bigint", "name string")
+	tr := transformtest.MustOpen(t, "LLM", input, options+"output_data_type = BOOLEAN, strict_boolean_output = true")
+	task := plugintest.Task(t, 1)
+	task.Dirty = func(context.Context, plugin.DirtyRow) error { return nil }
+	if got := transformtest.Apply(t, tr, task, transformtest.Batch(t, input, rows)); got != "+I|1|a|true\n+I|2|∅|false" {
+		t.Errorf("%q", got)
+	}
+}

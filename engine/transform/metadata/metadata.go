@@ -26,7 +26,7 @@ var spec = &option.Spec{
 	Doc: "`Database` and `Table` say where the row comes from, `RowKind` is `+I`, `-U`, `+U` or `-D`, and `Partition` has the partition columns of the table, joined by commas. " +
 		"`EventTime` (milliseconds since 1970) and `Delay` (milliseconds until the row was read) are null unless the source knows when a row was changed. What is not known is null.",
 	Options: []option.Option{
-		{Key: "metadata_fields", Main: true, Type: option.Map, Doc: "Property = new column. The names of the properties are case-sensitive."},
+		{Key: "metadata_fields", Main: true, Type: option.Map, Doc: "Property = new column. The names of the properties are case-sensitive. `SourceTimestamp` has the value of `EventTime`."},
 	},
 	Rules: []option.Rule{option.Required("metadata_fields")},
 	Example: `Metadata {
@@ -36,7 +36,7 @@ var spec = &option.Spec{
 }`,
 }
 
-var keys = []string{"Database", "Table", "RowKind", record.EventTime, record.Delay, "Partition"}
+var keys = []string{"Database", "Table", "RowKind", record.EventTime, record.Delay, "Partition", "SourceTimestamp"}
 
 type transform struct {
 	layout *column.Layout
@@ -44,7 +44,7 @@ type transform struct {
 	input  *record.Schema
 }
 
-func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Values) (plugin.Transform, error) {
+func open(_ context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Transform, error) {
 	t := &transform{input: input}
 	var added []record.Column
 	taken := map[string]bool{}
@@ -56,6 +56,12 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 		switch p.Key {
 		case "Database", "Table", "RowKind", "Partition":
 		case record.EventTime, record.Delay:
+			c.Type = record.Of(record.BigInt)
+		case "SourceTimestamp":
+			if err := plugin.CheckLaterValue(job, opts, "metadata_fields"); err != nil {
+				return nil, err
+			}
+			p.Key = record.EventTime
 			c.Type = record.Of(record.BigInt)
 		default:
 			label := advice.New("one of %s", strings.Join(keys, ", "))

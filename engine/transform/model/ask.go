@@ -150,6 +150,8 @@ func (c *Client) Embed(ctx context.Context, inputs []string) ([][]float32, error
 		body, err = c.customBody("", inputs)
 	case c.provider == qianfan: // the URL contains the model
 		body, err = encode(map[string]any{"input": inputs})
+	case c.dimension > 0:
+		body, err = encode(map[string]any{"model": c.model, "input": inputs, "dimensions": c.dimension})
 	default:
 		body, err = encode(map[string]any{"model": c.model, "input": inputs})
 	}
@@ -166,6 +168,12 @@ func (c *Client) Embed(ctx context.Context, inputs []string) ([][]float32, error
 	}
 	if err != nil {
 		return nil, retry.Permanent(fmt.Errorf("the response of %s: %w: %s", c, err, c.excerpt(answer)))
+	}
+	for _, v := range vectors {
+		if c.dimension > 0 && len(v) != c.dimension {
+			return nil, retry.Permanent(fmt.Errorf("%s returns vectors of length %d, but dimension is %d; change or remove that option",
+				c, len(v), c.dimension))
+		}
 	}
 	return vectors, nil
 }

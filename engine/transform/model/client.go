@@ -34,6 +34,8 @@ type Client struct {
 	apiKey, secretKey string
 	oauth             string
 	retries           int
+	backoff           backoff
+	dimension         int // of the vectors; 0: any
 	concurrency       int // simultaneous requests of one Each
 	http              *http.Client
 	pace              rateLimiter
@@ -74,7 +76,7 @@ func (c *Client) post(ctx context.Context, body []byte, several bool) ([]byte, e
 		if try >= c.retries {
 			return nil, advice.Errorf("%w (tried %d times)", f.error, try+1)
 		}
-		pause := f.pauseAfter(try)
+		pause := f.pauseAfter(try, c.backoff)
 		switch {
 		case pause > maxLimited:
 			return nil, retry.Permanent(advice.Errorf("%w; it accepts requests again in %s, and the longest wait is %s",

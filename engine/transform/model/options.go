@@ -11,8 +11,10 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
 	"seikan/engine/record/javacompat/jsonpath"
 )
 
@@ -31,6 +33,7 @@ const (
 	qianfan   = "QIANFAN"
 	kimi      = "KIMIAI"
 	deepseek  = "DEEPSEEK"
+	zhipu     = "ZHIPU"
 	microsoft = "MICROSOFT"
 	custom    = "CUSTOM"
 	local     = "LOCAL"
@@ -42,11 +45,13 @@ var paths = map[Task]map[string]string{
 		openAI:   "https://api.openai.com/v1/chat/completions",
 		doubao:   "https://ark.cn-beijing.volces.com/api/v3/chat/completions",
 		kimi:     "https://api.moonshot.cn/v1/chat/completions",
+		zhipu:    "https://open.bigmodel.cn/api/paas/v4/chat/completions",
 		deepseek: "https://api.deepseek.com/chat/completions",
 	},
 	Embeddings: {
 		openAI:  "https://api.openai.com/v1/embeddings",
 		doubao:  "https://ark.cn-beijing.volces.com/api/v3/embeddings",
+		zhipu:   "https://open.bigmodel.cn/api/paas/v4/embeddings",
 		qianfan: "https://aip.baidubce.com/rpc/2.0/ai_custom/v1/wenxinworkshop/embeddings",
 	},
 }
@@ -60,28 +65,68 @@ func Options(task Task) []option.Option {
 		o := &out[slices.IndexFunc(out, func(o option.Option) bool { return o.Key == "process_batch_size" })]
 		o.Doc = ""
 		o.NoEffect = "a request carries `single_vectorized_input_number` texts."
+		out = append(out, option.Option{Key: "dimension", Type: option.Int, Min: 1, Max: 65536, Since: "0.5.0", OnceIgnored: true,
+			Doc: "Length of the vectors, which is requested from all providers except QIANFAN and CUSTOM. Another length fails the job."})
 	}
 	return out
 }
 
 var shared = []option.Option{
-	{Key: "model_provider", Group: option.Connection, Main: true, Type: option.Enum, Choices: []string{openAI, doubao, qianfan, kimi, deepseek, microsoft, custom, local}, Doc: "Model provider. OPENAI with `api_path` works with every OpenAI-compatible service; LOCAL is one without a key; CUSTOM is described by `custom_config`."},
+	{Key: "model_provider", Group: option.Connection, Main: true, Type: option.Enum, Choices: []string{openAI, doubao, qianfan, kimi, deepseek, zhipu, microsoft, custom, local}, Doc: "Model provider. OPENAI with `api_path` works with every OpenAI-compatible service; LOCAL is one without a key; CUSTOM is described by `custom_config`."},
 	{Key: "model", Main: true, Type: option.String, Doc: "Name of the model.", Example: "gpt-4o-mini"},
 	{Key: "api_key", Group: option.Connection, Main: true, Type: option.String, Sensitive: true, Doc: "Key of the service; none is sent when it is absent."},
 	{Key: "secret_key", Group: option.Connection, Type: option.String, Sensitive: true, OnlyWith: "model_provider = QIANFAN", Doc: "Second key."},
 	{Key: "api_path", Group: option.Connection, Main: true, Type: option.String, Aliases: []string{"openai.api_path"}, Placeholders: []string{"model"},
-		Doc: "Full address of the service, in which `${model}` becomes the model's name. There is a default for OPENAI, DOUBAO, KIMIAI and DEEPSEEK (chat) and QIANFAN (embeddings)."},
+		Doc: "Full address of the service, in which `${model}` becomes the model's name. There is a default for OPENAI, DOUBAO, ZHIPU, KIMIAI and DEEPSEEK (chat) and QIANFAN (embeddings)."},
 	{Key: "oauth_path", Group: option.Connection, Type: option.String, Default: oauthPath, OnlyWith: "model_provider = QIANFAN", Doc: "Token endpoint of QIANFAN."},
 	{Key: "process_batch_size", Type: option.Int, Default: int64(100), Min: 1, Max: 4096, Aliases: []string{"inference_batch_size"}, Doc: "Maximum number of rows per request."},
 	{Key: "request_concurrency", Type: option.Int, Default: int64(4), Min: 1, Max: 64, Doc: "Concurrent requests per subtask. Seikan's own option."},
 	{Key: "request_timeout_ms", Type: option.Int, Default: int64(120000), Min: 1, Max: 3600000, Doc: "Response timeout, in milliseconds. After that, a request for several rows is retried for each half of them. Seikan's own option."},
 	{Key: "request_retries", Type: option.Int, Default: int64(5), Min: 0, Max: 100, Doc: "How many times a request is retried after 429, 5xx or a broken connection. The pauses grow: five take 15 seconds. When the service limits requests, all of them pause for as long as it says; if it says nothing, five pauses take 2 minutes. Seikan's own option."},
+	requestOption("model_request_timeout_ms", 1, 3600000, "Response timeout in milliseconds, unless `request_timeout_ms` is set."),
+	requestOption("model_retry_max_attempts", 1, 101, "Attempts for each request, including the first, unless `request_retries` is set."),
+	requestOption("model_retry_backoff_ms", 0, 3600000, "Milliseconds before the first retry. Each further pause is twice as long."),
+	requestOption("model_retry_max_backoff_ms", 0, 3600000, "Longest pause before a retry in milliseconds, unless the service asks for more."),
 	{Key: "custom_config", Group: option.Connection, Type: option.Object, OnlyWith: "model_provider = CUSTOM", Doc: "Shape of a CUSTOM service.", Rules: []option.Rule{option.Required("custom_response_parse", "custom_request_body")},
 		Fields: []option.Option{
 			{Key: "custom_response_parse", Main: true, Type: option.String, Doc: "JsonPath to the result in the response.", Example: "$.choices[*].message.content"},
 			{Key: "custom_request_headers", Group: option.Connection, Main: true, Type: option.Map, Sensitive: true, Doc: "Headers of the request."},
 			{Key: "custom_request_body", Main: true, Type: option.Any, Placeholders: []string{"model", "prompt", "input"}, Doc: "Body of the request; in its texts ${model}, ${prompt} and ${input} are replaced. A list that holds just \"${input}\" becomes the list of inputs."},
 		}},
+}
+
+// requestOption returns an option of later SeaTunnel releases that times requests.
+func requestOption(key string, low, high float64, doc string) option.Option {
+	return option.Option{Key: key, Type: option.Int, Min: low, Max: high, Doc: doc, Since: "0.5.0", Defines: change.Nothing}
+}
+
+// readRequestOptions applies those of requestOption.
+func (c *Client) readRequestOptions(opts *option.Values) {
+	duration := func(key string, otherwise time.Duration) time.Duration {
+		if !opts.Given(key) {
+			return otherwise
+		}
+		return time.Duration(opts.Int(key)) * time.Millisecond
+	}
+	if !opts.Given("request_timeout_ms") {
+		c.http.Timeout = duration("model_request_timeout_ms", c.http.Timeout)
+	}
+	if opts.Given("model_retry_max_attempts") && !opts.Given("request_retries") {
+		c.retries = int(opts.Int("model_retry_max_attempts")) - 1
+	}
+	c.backoff = backoff{
+		first:        duration("model_retry_backoff_ms", firstPause),
+		firstLimited: duration("model_retry_backoff_ms", firstLimited),
+		longest:      duration("model_retry_max_backoff_ms", maxPause),
+	}
+}
+
+// CheckProvider returns an error if a node of the cluster does not know the provider.
+func CheckProvider(job plugin.Job, opts *option.Values) error {
+	if opts.String("model_provider") != zhipu {
+		return nil
+	}
+	return plugin.CheckLaterValue(job, opts, "model_provider")
 }
 
 // Rules are the rules for Options.
@@ -99,6 +144,10 @@ func Open(task Task, opts *option.Values, log *slog.Logger) (*Client, error) {
 		apiKey:  opts.String("api_key"),
 		retries: int(opts.Int("request_retries")), concurrency: int(opts.Int("request_concurrency")), log: log,
 		http: &http.Client{Timeout: time.Duration(opts.Int("request_timeout_ms")) * time.Millisecond},
+	}
+	c.readRequestOptions(opts)
+	if opts.Given("dimension") {
+		c.dimension = int(opts.Int("dimension"))
 	}
 	if t, ok := http.DefaultTransport.(*http.Transport); ok { // keep as many connections as are used
 		t = t.Clone()

@@ -69,16 +69,19 @@ func (p *rateLimiter) hold(log *slog.Logger, pause time.Duration, why error) {
 	}
 }
 
+// backoff has the pauses between the attempts of a request.
+type backoff struct{ first, firstLimited, longest time.Duration }
+
 // pauseAfter returns how long to wait after a failure, when try requests have failed before it.
-func (f failure) pauseAfter(try int) time.Duration {
-	first := firstPause
+func (f failure) pauseAfter(try int, b backoff) time.Duration {
+	first := b.first
 	if f.kind == limited {
 		if try == 0 && f.after > 0 {
 			return f.after
 		}
-		first = firstLimited
+		first = b.firstLimited
 	}
-	return max(f.after, min(first<<min(try, 10), maxPause))
+	return max(f.after, min(first<<min(try, 10), b.longest))
 }
 
 var waitInText = lazyregexp.New(`(?i)(?:retryDelay" ?: ?"|try again in |retry after )(\d[\d.hms]*)`)

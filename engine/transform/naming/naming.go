@@ -14,6 +14,8 @@ var Options = []option.Option{
 		Fields: []option.Option{
 			{Key: "replace_from", Main: true, Type: option.String, Doc: "A regular expression.", Example: "^t_"},
 			{Key: "replace_to", Main: true, Type: option.String, Default: "", Doc: "The new text; `$1` is the first group."},
+			{Key: "is_regex", Type: option.Bool, Default: true, Since: "0.5.0", OnceIgnored: true,
+				Doc: "With `false`, `replace_from` is a whole name and `replace_to` is the new one, both as plain text."},
 		}, Rules: []option.Rule{option.Required("replace_from")}},
 	{Key: "convert_case", Main: true, Type: option.Enum, Choices: []string{"UPPER", "LOWER"}, Doc: "Changes the name to upper or lower case, after the replacements."},
 	{Key: "prefix", Main: true, Type: option.String, Doc: "Text before the name, as written here."},
@@ -28,36 +30,53 @@ type Names struct {
 	suffix       string
 }
 
-type replacement struct {
-	from *regex.Regexp
-	to   *regex.Replacement
+type replacement func(name string) (string, error)
+
+func newReplacement(o *option.Values) (replacement, error) {
+	old, text := o.String("replace_from"), o.String("replace_to")
+	if !o.Bool("is_regex") {
+		return func(name string) (string, error) {
+			if name == old {
+				return text, nil
+			}
+			return name, nil
+		}, nil
+	}
+	from, err := regex.Compile(old, 0)
+	if err != nil {
+		return nil, o.Problem("replace_from", "", "%s", err)
+	}
+	to, err := from.Replacement(text)
+	if err != nil {
+		return nil, o.Problem("replace_to", "", "%s", err)
+	}
+	return func(name string) (string, error) {
+		out, err := from.Replace(nil, name, to, -1, maxName)
+		return string(out), err
+	}, nil
 }
 
 // New checks the options.
 func New(opts *option.Values) (*Names, error) {
 	n := &Names{letters: opts.String("convert_case"), prefix: opts.String("prefix"), suffix: opts.String("suffix")}
 	for _, o := range opts.Objects("replacements_with_regex") {
-		from, err := regex.Compile(o.String("replace_from"), 0)
+		r, err := newReplacement(o)
 		if err != nil {
-			return nil, o.Problem("replace_from", "", "%s", err)
+			return nil, err
 		}
-		to, err := from.Replacement(o.String("replace_to"))
-		if err != nil {
-			return nil, o.Problem("replace_to", "", "%s", err)
-		}
-		n.replacements = append(n.replacements, replacement{from, to})
+		n.replacements = append(n.replacements, r)
 	}
 	return n, nil
 }
 
 // Change returns the new name.
 func (n *Names) Change(name string) (string, error) {
-	for _, r := range n.replacements {
-		out, err := r.from.Replace(nil, name, r.to, -1, maxName)
+	for _, replace := range n.replacements {
+		out, err := replace(name)
 		if err != nil {
 			return "", err
 		}
-		name = string(out)
+		name = out
 	}
 	switch n.letters {
 	case "UPPER":

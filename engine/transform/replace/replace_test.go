@@ -98,3 +98,19 @@ func TestBadOptionsAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestARowIsRejectedOnceForSeveralColumns(t *testing.T) {
+	t.Parallel()
+	input := transformtest.Schema(t, "a string", "b string", "c string", "m int", "n int")
+	tr := transformtest.MustOpen(t, "Replace", input, `replace_fields = [c, a, m, n], pattern = "1", replacement = x`)
+	task := plugintest.Task(t, 1)
+	rejected := 0
+	task.Dirty = func(context.Context, plugin.DirtyRow) error {
+		rejected++
+		return nil
+	}
+	in := transformtest.Batch(t, input, `[{"m": 1, "n": 1}, {"a": "a1", "b": "b1", "c": "c1", "m": 2}]`)
+	if got := transformtest.Apply(t, tr, task, in); got != "+I|ax|b1|cx|2|∅" || rejected != 1 {
+		t.Errorf("got %q and %d rejected rows", got, rejected)
+	}
+}
