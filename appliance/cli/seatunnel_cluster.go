@@ -17,6 +17,8 @@ const compatClusterUsage = `Usage: seatunnel-cluster.sh [options]
       The cluster daemon mode (default: false)
     -h, --help
       Show the usage message
+    -m, --member
+      Show the members of the running cluster, and start no node
     -r, --role role
       The cluster node role, default is master_and_worker, support master, worker, master_and_worker (default: master_and_worker)
 `
@@ -24,6 +26,7 @@ const compatClusterUsage = `Usage: seatunnel-cluster.sh [options]
 // compatCluster is seatunnel-cluster.sh.
 func compatCluster(ctx context.Context, t *terminal, argv []string) int {
 	r := serverRequest{role: config.Hybrid, compat: true}
+	showsMembers := false
 	for i := 0; i < len(argv); i++ {
 		word, value, inline := strings.Cut(argv[i], "=")
 		if strings.Contains(word, "JvmOption") {
@@ -34,6 +37,8 @@ func compatCluster(ctx context.Context, t *terminal, argv []string) int {
 		case "-h", "--help":
 			fmt.Fprint(t.out, compatClusterUsage)
 			return compatUsageCode
+		case "-m", "--member":
+			showsMembers = true
 		case "-d", "--daemon":
 			r.daemon = true
 		case "-r", "--role", "-cn", "--cluster":
@@ -54,6 +59,13 @@ func compatCluster(ctx context.Context, t *terminal, argv []string) int {
 			fmt.Fprintf(t.err, "unknown option: %s\n%s", argv[i], compatClusterUsage)
 			return compatUsageCode
 		}
+	}
+	if showsMembers {
+		if err := showStatus(ctx, t, clusterTarget{cluster: r.cluster, jvm: r.jvm, compat: true}, ""); err != nil {
+			fmt.Fprintln(t.err, "error:", err)
+			return exitFailed
+		}
+		return exitOK
 	}
 	if !slices.Contains([]config.Role{config.Hybrid, config.Master, config.Worker}, r.role) {
 		fmt.Fprintln(t.out, "Unknown node role:", r.role)

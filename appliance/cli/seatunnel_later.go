@@ -48,8 +48,10 @@ func (a compatArgs) checkIgnorable(word string) error {
 
 // checkLaterFlags returns an error if a flag cannot be followed together with the others.
 func (a compatArgs) checkLaterFlags() error {
-	if a.has("sample-limit") && !a.has("dry-run") && !a.has("check") {
-		return errors.New("--sample-limit requires --dry-run sample")
+	for _, flag := range []string{"sample-limit", "sample-print-data"} {
+		if a.has(flag) && !a.has("dry-run") && !a.has("check") {
+			return fmt.Errorf("--%s requires --dry-run sample", flag)
+		}
 	}
 	if !a.has("restore-job") {
 		return nil

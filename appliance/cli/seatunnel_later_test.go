@@ -21,6 +21,8 @@ func TestFlagsOfLaterSeaTunnelReleasesStartNoJob(t *testing.T) {
 		{"-m local --dry-run static", 0, "is valid"},
 		{"--dry-run=connect", 0, "is valid"},
 		{"-d sample --sample-limit 1", 0, "1 row of t"},
+		{"-d sample --sample-print-data", 0, "2 rows of t"},
+		{"--sample-print-data", 234, "requires --dry-run sample"},
 		{"--dry-run", 234, "expected a value"},
 		{"--dry-run --async", 234, "expected static, connect or sample"},
 		{"--dry-run sample --sample-limit 0", 234, "expected a number of rows"},
@@ -43,6 +45,8 @@ func TestFlagsOfLaterSeaTunnelReleasesStartNoJob(t *testing.T) {
 			t.Fatalf("after %s, the target has %s instead of its old row", c.flags, got)
 		}
 	}
+	h.says(0, "online, master", "seatunnel-cluster.sh", "--member")
+	h.says(0, "-cj is ignored in local mode", command("--close -m local")...)
 	h.says(0, "unknown option -d ignored", command("-d -f --checkpoint-interval 5 --verbose --retry 3 -m local")...)
 	h.expect("out.db", "SELECT group_concat(id) FROM t", "1,2")
 }
