@@ -31,6 +31,7 @@ import (
 // operator, an admin and a host in metrics-from. Requests that are allowed ask for what does not exist, so they change nothing.
 const expected = `
 V2 GET /running-jobs                   200 403 200 200 200 200 403
+V2 GET /pending-jobs                   200 403 200 200 200 200 403
 V2 GET /finished-jobs                  200 403 200 200 200 200 403
 V2 GET /running-jobs/summary           200 403 200 200 200 200 403
 V2 GET /metrics/realtime/jobs          404 403 404 404 404 404 403

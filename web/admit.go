@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 
 	"seikan/db/state"
@@ -34,7 +35,7 @@ const askForToken = `Basic realm="Seikan: any user name, an API token as the pas
 
 // admit decides who may make SeaTunnel's calls: users, and without a login the hosts that Guard allows. Routes check roles.
 func (c *Config) admit(next http.Handler) http.Handler {
-	guarded := c.Guard.Wrap(next)
+	guarded := c.Guard.Wrap(c.askForPassword(next))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if open(r) || ownLogin(r.URL.Path) {
 			next.ServeHTTP(w, r)
@@ -47,7 +48,7 @@ func (c *Config) admit(next http.Handler) http.Handler {
 			next.ServeHTTP(w, r)
 		case scraped(r) && c.Guard.FromScraper(r):
 			next.ServeHTTP(w, r)
-		case err != nil && (c.RequireLogin || !c.Guard.Allows(r)):
+		case err != nil && (c.RequireLogin || c.Basic != nil || !c.Guard.Allows(r)):
 			refuse(w, http.StatusServiceUnavailable, "The login cannot be checked: "+err.Error())
 		case c.RequireLogin:
 			w.Header().Set("WWW-Authenticate", askForToken)
@@ -57,6 +58,27 @@ func (c *Config) admit(next http.Handler) http.Handler {
 				"seatunnel.seikan.http.metrics-from in seatunnel.yaml and reload the node. Or send an API token. "+auth.TokenHint)
 		default:
 			guarded.ServeHTTP(w, r)
+		}
+	})
+}
+
+// askForPassword applies Basic. It comes after Guard, so that other hosts can neither use nor test the password.
+func (c *Config) askForPassword(next http.Handler) http.Handler {
+	if c.Basic == nil {
+		return next
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch ok, wait := c.Basic.Check(r); {
+		case ok:
+			next.ServeHTTP(w, r)
+		case wait > 0:
+			seconds := strconv.Itoa(int(wait.Seconds()) + 1)
+			w.Header().Set("Retry-After", seconds)
+			refuse(w, http.StatusTooManyRequests, "Too many wrong passwords from this address. Try again in "+seconds+" s, or send an API token.")
+		default:
+			w.Header().Set("WWW-Authenticate", `Basic realm="SeaTunnel Web UI"`)
+			refuse(w, http.StatusUnauthorized, "This node requires a login (seatunnel.engine.http.enable-basic-auth): "+
+				"basic-auth-username with basic-auth-password, which has no default, or a token. "+auth.TokenHint)
 		}
 	})
 }

@@ -27,7 +27,7 @@ import (
 
 // forwardedNames are the endpoints of SeaTunnel that are forwarded.
 var forwardedNames = []string{
-	"running-jobs/summary", "running-jobs", "finished-jobs", "running-job", "job-info", "metrics/realtime/jobs", "jobs/checkpoints",
+	"running-jobs/summary", "running-jobs", "pending-jobs", "finished-jobs", "running-job", "job-info", "metrics/realtime/jobs", "jobs/checkpoints",
 }
 
 // The console's GET operations are forwarded except localReads, and of the others only forwardedWrites.

@@ -30,6 +30,8 @@ type Config struct {
 	Login func(*http.Request) (*auth.Login, error)
 	// RequireLogin makes SeaTunnel's calls require a login, too, from every host.
 	RequireLogin bool
+	// Basic, unless nil, is required of the calls that Guard allows without a login.
+	Basic *auth.Basic
 	// Forward reaches the nodes with a replica; nil: this node answers all calls itself.
 	Forward *forward.Client
 	// Within is the time limit of a request, except for Slow routes; 0: two minutes.

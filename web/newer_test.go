@@ -13,6 +13,7 @@ import (
 func TestResponsesToNewerClients(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, func(_ *resttest.Backend, c *rest.Config, _ *web.Config) {
+		c.ScheduleStrategy = "WAIT"
 		c.Service = rest.HTTPService{Enabled: true, HTTPS: true, Port: 8079, Dynamic: true, Range: 100}
 	})
 	s.Fill(t)
@@ -25,6 +26,8 @@ func TestResponsesToNewerClients(t *testing.T) {
 		"realtime-vertices": "/metrics/realtime/jobs/" + runningID + "/vertices?windowMs=180000", "realtime-edges": "/metrics/realtime/jobs/" + runningID + "/edges",
 		"realtime-ended": "/metrics/realtime/jobs/" + finishedID + "/vertices", "realtime-text": "/metrics/realtime/jobs/x/vertices", "realtime-other": "/metrics/realtime/jobs/1/x",
 		"checkpoints": "/jobs/checkpoints/" + savedID, "checkpoints-unknown": "/jobs/checkpoints/1", "checkpoints-none": "/jobs/checkpoints/", "checkpoints-history": "/jobs/checkpoints/history/" + savedID + "?pipelineId=1&limit=1&status=completed",
+		"pending-jobs": "/pending-jobs", "pending-jobs-pretty": "/pending-jobs?limit=1&pretty=true",
+		"pending-jobs-running": "/pending-jobs?jobId=" + runningID, "pending-jobs-wrong-limit": "/pending-jobs?limit=x",
 		"workers": "/resource/workers", "option-rules": "/option-rules?type=sink&plugin=console", "option-rules-source": "/option-rules?type=SOURCE&plugin=FakeSource",
 		"option-rules-type": "/option-rules?type=format&plugin=csv", "option-rules-plugin": "/option-rules?type=sink&plugin=Nowhere", "http-service": "/http-service/status",
 	} {

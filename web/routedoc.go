@@ -68,6 +68,14 @@ var docs = map[string]Doc{
 	"running-jobs/summary": {Summary: "Lists the jobs that have not ended, the newest first, without their graphs and metrics.",
 		Query:  append([]Param{{"full", "`true` sends the jobs as `running-jobs` does."}}, pageQuery...),
 		Answer: "A list of `jobId`, `jobName`, `jobStatus` and `createTime`. " + pageAnswer, Status: []Status{noPage}},
+	"pending-jobs": {Summary: "Lists the jobs that wait, the oldest first, with the reasons and the slots of the workers.",
+		Query: []Param{
+			{"jobId", "Only this job."},
+			{"limit", "At most this many jobs, from 1. It has no effect with `jobId`."},
+			{"pretty", "`true` indents the answer, and has times as text instead of milliseconds."}},
+		Answer: "`queueSummary`, `clusterSnapshot` and `pendingJobs`. A job's `failureMessage` says what it waits for, and its `enqueueTimestamp` is " +
+			"the time of its submission. A task group is a slot. A job gets all its slots at once, so none is allocated. There is no `checkCount`.",
+		Status: []Status{{400, "`jobId` or `limit` is not valid."}}},
 	"finished-jobs": {Summary: "Lists the jobs that have ended, in the order in which they ended.", Arg: "[/STATE]",
 		Query: append([]Param{
 			{"limit", "1 to 1000: sends one page. The `Link` header of the answer has the URL of the next one."},

@@ -45,6 +45,7 @@ const get, post, put, del = http.MethodGet, http.MethodPost, http.MethodPut, htt
 var Routes = []Route{
 	{Method: get, Name: "running-jobs/summary", V2: true, Role: auth.Viewer, Do: (*rest.API).RunningSummary},
 	{Method: get, Name: "running-jobs", V1: true, V2: true, Group: data, Role: auth.Viewer, Do: (*rest.API).RunningJobs},
+	{Method: get, Name: "pending-jobs", V2: true, Role: auth.Viewer, Do: (*rest.API).PendingJobs},
 	{Method: get, Name: "finished-jobs", V1: true, V2: true, Group: data, Slow: true, Role: auth.Viewer, Do: (*rest.API).FinishedJobs},
 	{Method: get, Name: "running-job", V1: true, V2: true, Group: data, Role: auth.Viewer, Do: (*rest.API).JobInfo},
 	{Method: get, Name: "job-info", V1: true, V2: true, Group: data, Role: auth.Viewer, Do: (*rest.API).JobInfo},

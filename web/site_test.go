@@ -62,6 +62,9 @@ func newSite(t testing.TB, change ...func(*resttest.Backend, *rest.Config, *web.
 	accounts := auth.NewAccounts(b.Jobs(), func() []byte { return []byte("key") }, func() string { return "cluster" }, quiet)
 	accounts.Clock = b.Now
 	cfg.Login = accounts.Login
+	if cfg.Basic != nil {
+		cfg.Basic.Accounts = accounts
+	}
 	access := func() api.Access { return api.Access{Cluster: "shop", Version: "0.1.0"} }
 	console := api.New(stateOnly{jobs: b.Jobs()}, api.Config{Accounts: accounts, Site: access})
 	return &site{b, web.V1Handler(cfg, a), web.Handler(cfg, a, console), accounts}

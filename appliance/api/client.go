@@ -192,11 +192,7 @@ func (c *Client) askAt(ctx context.Context, addr, method string, body []byte, re
 	}
 	r.Header.Set("Content-Type", "application/json")
 	r.Header.Set(ClusterHeader, c.name)
-	r.Header.Set(UserHeader, userName())
-	now := time.Now()
-	for _, key := range c.keys {
-		r.Header.Add(ProofHeader, Proof(bytes.TrimSpace(key), r.Method, path, body, now))
-	}
+	c.Sign(r, path, body)
 	got, err := c.http.Do(r)
 	if err != nil {
 		return retryable{c.unreached(err)}
@@ -222,4 +218,13 @@ func userName() string {
 		return ""
 	}
 	return u.Username
+}
+
+// Sign adds the user's name and a Proof for each key of the client to a request.
+func (c *Client) Sign(r *http.Request, path string, body []byte) {
+	r.Header.Set(UserHeader, userName())
+	now := time.Now()
+	for _, key := range c.keys {
+		r.Header.Add(ProofHeader, Proof(bytes.TrimSpace(key), r.Method, path, body, now))
+	}
 }

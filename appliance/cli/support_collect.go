@@ -128,7 +128,7 @@ func (g gatherer) fetch(ctx context.Context, page string) ([]byte, error) {
 	transport := &http.Transport{DisableKeepAlives: true}
 	if g.cfg.TLS.On() {
 		scheme = "https://"
-		transport.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12, InsecureSkipVerify: true} // nothing secret is sent
+		transport.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12, InsecureSkipVerify: true} // the proof is only valid for this page
 		if pair, err := tls.LoadX509KeyPair(g.cfg.TLS.Cert, g.cfg.TLS.Key); err == nil {
 			transport.TLSClientConfig.Certificates = []tls.Certificate{pair}
 		}
@@ -136,6 +136,9 @@ func (g gatherer) fetch(ctx context.Context, page string) ([]byte, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, scheme+page, nil)
 	if err != nil {
 		return nil, err
+	}
+	if c, err := api.NewClient(clientView(g.cfg), slog.New(slog.DiscardHandler)); err == nil { // else the node says if it needs a login
+		c.Sign(r, r.URL.Path, nil)
 	}
 	got, err := (&http.Client{Transport: transport}).Do(r)
 	if err != nil {

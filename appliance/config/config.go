@@ -124,11 +124,18 @@ type HTTP struct {
 	ContextPath             string // "" or "/x", without a slash at the end
 	AllowRemoteWithoutLogin bool
 	RequireLogin            bool
+	BasicAuth               BasicAuth
 	PublicURL               string         // at which people open the cluster; may be empty
 	MetricsFrom             []netip.Prefix // hosts that may read metrics without a login
 	TrustedProxies          []netip.Prefix // whose X-Forwarded-For header is believed
 	MaxBodyBytes            int64
 	Cert, Key               string // paths of the port's own certificate; "": that of TLS, if any
+}
+
+// BasicAuth is the login of SeaTunnel's REST API. An empty Password matches none.
+type BasicAuth struct {
+	Enabled        bool
+	User, Password string
 }
 
 // TLS is used by every port when Cert is set.

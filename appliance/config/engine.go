@@ -163,10 +163,32 @@ func (l *loader) http(v, s *option.Values) {
 	if h.RequireLogin && h.AllowRemoteWithoutLogin {
 		l.problems.Add(own.Problem("require-login", "remove one of the two", "allow-remote-without-login is true, too"))
 	}
-	if h.AllowRemoteWithoutLogin {
+	h.BasicAuth = l.basicAuth(v, h.RequireLogin)
+	switch {
+	case h.AllowRemoteWithoutLogin && h.BasicAuth.Enabled:
+		l.warn(own.ValuePos("allow-remote-without-login"), codeUnsafe, "enable-basic-auth protects only REST",
+			"everyone who can connect to the node port can run any job with seatunnel.sh, because allow-remote-without-login is true")
+	case h.AllowRemoteWithoutLogin:
 		l.warn(own.ValuePos("allow-remote-without-login"), codeUnsafe, "", "everyone who can connect to the HTTP port can run any job, because allow-remote-without-login is true")
 	}
 	l.cfg.HTTP = h
+}
+
+// basicAuth reads the login of REST. A missing password is no error, because a node of an earlier release started without one.
+func (l *loader) basicAuth(v *option.Values, requireLogin bool) BasicAuth {
+	b := BasicAuth{Enabled: v.Bool("enable-basic-auth"), User: v.String("basic-auth-username"), Password: v.String("basic-auth-password")}
+	at := v.KeyPos("enable-basic-auth")
+	switch {
+	case l.cfg.Role == Client:
+	case !b.Enabled && b.Password != "" && !v.Given("enable-basic-auth"):
+		l.warn(v.Pos(), codeConflict, "set enable-basic-auth: true", "basic-auth-password is ignored without enable-basic-auth")
+	case !b.Enabled:
+	case requireLogin && b.Password != "":
+		l.warn(at, codeConflict, "send API tokens, or remove require-login", "basic-auth-password is ignored, because require-login is true")
+	case !requireLogin && b.Password == "":
+		l.warn(at, codeConflict, "set basic-auth-password", "REST accepts only API tokens, because basic-auth-password has no default")
+	}
+	return b
 }
 
 // networks returns the IP addresses and networks that a key lists.

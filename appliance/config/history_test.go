@@ -158,7 +158,6 @@ func TestKeysOfLaterReleasesAreKnown(t *testing.T) {
 		"coordinator-service: { core-thread-num: 10, max-thread-num: 100 }", "slot-service: { slot-allocate-strategy: SLOT_RATIO }", "checkpoint: { min-pause: 500 }",
 		"http: { enable-https: true }", "http: { https-port: 8443 }", "http: { key-store-path: a.jks }", "http: { key-store-password: a }", "http: { key-manager-password: a }",
 		"http: { trust-store-path: a.jks }", "http: { trust-store-password: a }",
-		"http: { enable-basic-auth: true }", "http: { basic-auth-username: admin }", "http: { basic-auth-password: admin }",
 	} {
 		if _, said := engine(t, "seatunnel: { engine: { "+key+" } }"); strings.Contains(said, "unknown") || !strings.Contains(said, "ignored") {
 			t.Errorf("%s: %s", key, said)

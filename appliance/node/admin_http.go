@@ -221,10 +221,15 @@ func (s *httpServer) handle(c *config.Config) {
 	s.tokenLimit.days.Store(int64(c.MaxTokenDays))
 	secure := s.https.config.Load() != nil
 	certificate := s.https.requires(s.network.TLS)
+	basic := s.Config.HTTP.BasicAuth
 	seatunnel := rest.New(s.backend, rest.Config{Log: s.Log, HTTPPort: s.restHandlers.port, ContextPath: c.HTTP.ContextPath, MaxBody: c.HTTP.MaxBodyBytes, Bodies: s.bodies,
-		Service: rest.HTTPService{Enabled: c.HTTP.Enabled, HTTPS: secure, ClientCerts: certificate, Login: c.HTTP.RequireLogin, Port: c.HTTP.Port, Dynamic: c.HTTP.DynamicPort, Range: c.HTTP.PortRange}})
+		ScheduleStrategy: s.Config.JobScheduleStrategy,
+		Service:          rest.HTTPService{Enabled: c.HTTP.Enabled, HTTPS: secure, ClientCerts: certificate, Login: c.HTTP.RequireLogin || basic.Enabled, Port: c.HTTP.Port, Dynamic: c.HTTP.DynamicPort, Range: c.HTTP.PortRange}})
 	cfg := web.Config{ContextPath: c.HTTP.ContextPath, V1: web.V1{Enabled: c.RESTV1.Enabled, Groups: c.RESTV1.Groups}, Log: s.Log,
 		Guard: s.callers(), Forward: s.forward, Login: s.login, RequireLogin: s.Config.HTTP.RequireLogin}
+	if basic.Enabled {
+		cfg.Basic = &auth.Basic{User: basic.User, Password: basic.Password, Accounts: s.accounts}
+	}
 	cfg.Proxy = auth.Proxy{PublicURL: s.Config.HTTP.PublicURL, Trusted: c.HTTP.TrustedProxies}
 	cfg.Guard.Scrapers = c.HTTP.MetricsFrom
 	console := consoleapi.New(s.console, consoleapi.Config{Log: s.Log, Accounts: s.accounts, Site: s.site,

@@ -75,6 +75,7 @@ func (s *Server) Reload(ctx context.Context, cfg *config.Config) (Reloaded, erro
 	for key, differ := range map[string]bool{ // secrets, which Explain masks
 		"seatunnel.engine.checkpoint.storage": !reflect.DeepEqual(s.Config.Checkpoint.Storage, cfg.Checkpoint.Storage),
 		"seatunnel.seikan.audit":              !reflect.DeepEqual(s.Config.Audit, cfg.Audit),
+		"seatunnel.engine.http.basic-auth":    s.Config.HTTP.BasicAuth.Password != cfg.HTTP.BasicAuth.Password,
 		"hazelcast.map":                       !reflect.DeepEqual(s.Config.MapStore, cfg.MapStore),
 	} {
 		if differ && !slices.ContainsFunc(out.Restart, func(k string) bool { return strings.HasPrefix(k, key) }) {

@@ -20,6 +20,7 @@ import (
 	"seikan/engine/manage/submit"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/rpc"
+	consoleapi "seikan/web/api"
 	"seikan/web/rest"
 )
 
@@ -92,6 +93,13 @@ func (b restBackend) AsSeen(ctx context.Context, jobs []state.Job) []state.Job {
 // Counts implements rest.Backend.
 func (b restBackend) Counts(ctx context.Context) (map[state.Status]int, error) {
 	return b.s.jobAPI.counts(ctx)
+}
+
+// Waits implements rest.Backend.
+func (b restBackend) Waits(ctx context.Context) (map[string]master.Wait, error) {
+	var out consoleapi.Running
+	err := methodConsoleRunning.Call(ctx, b.s.peers.ToMaster(), nil, &out)
+	return out.Waits, err
 }
 
 // Samples implements rest.Backend.

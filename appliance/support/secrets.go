@@ -30,7 +30,7 @@ func Secrets(c *config.Config) (out []string) {
 	for _, v := range c.Audit.Headers {
 		out = append(out, v)
 	}
-	out = append(out, c.SSO.OIDC.ClientSecret, c.SSO.LDAP.BindPassword)
+	out = append(out, c.SSO.OIDC.ClientSecret, c.SSO.LDAP.BindPassword, c.HTTP.BasicAuth.Password)
 	if file, err := os.ReadFile(c.ClusterKeyFile); err == nil {
 		out = append(out, string(file))
 		if ring, err := keyring.Parse(file); err == nil && keyring.IsList(file) {

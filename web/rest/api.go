@@ -31,6 +31,8 @@ type Config struct {
 	HTTPPort    int
 	ContextPath string // "" or "/x"
 	Service     HTTPService
+	// ScheduleStrategy is job-schedule-strategy.
+	ScheduleStrategy string
 	// MaxBody is the largest request body in bytes; 0: 100 MB.
 	MaxBody int64
 	// Bodies limits the memory of all request bodies together; nil: four times MaxBody.

@@ -34,6 +34,8 @@ type Backend interface {
 	AsSeen(ctx context.Context, jobs []state.Job) []state.Job
 	// Counts returns how many jobs have each of these statuses.
 	Counts(ctx context.Context) (map[state.Status]int, error)
+	// Waits returns why jobs wait, by job ID.
+	Waits(ctx context.Context) (map[string]master.Wait, error)
 	// Samples returns what the vertices of a running job did in the last minutes, oldest first; nil if the master does not know.
 	Samples(ctx context.Context, jobID string) ([]master.Sample, error)
 	// CurrentCheckpoints returns the checkpoints of a running job that are current because nothing has changed since.

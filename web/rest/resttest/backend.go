@@ -293,6 +293,9 @@ func (b *Backend) Counts(ctx context.Context) (map[state.Status]int, error) {
 	return counts, err
 }
 
+// Waits knows no reasons.
+func (b *Backend) Waits(context.Context) (map[string]master.Wait, error) { return nil, nil }
+
 // Pool returns Threads.
 func (b *Backend) Pool(context.Context) rest.Pool { return b.Threads }
 
