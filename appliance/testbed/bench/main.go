@@ -28,6 +28,7 @@ type group struct {
 	// disposable servers start sooner and sync nothing. That suits a group that does not compare elapsed times.
 	disposable bool
 	charted    bool // its bars are in the chart
+	long       bool // its time limit grows with the rounds
 }
 
 // groups run in this order: first those with targets, then the others.
@@ -48,6 +49,7 @@ var groups = []group{
 	{name: "iceberg", measure: (*bench).iceberg, servers: []string{"iceberg"}, disposable: true},
 	{name: "rabbitmq", measure: (*bench).rabbitmq, servers: []string{"rabbitmq"}},
 
+	{name: "seatunnel", measure: (*bench).seatunnel, servers: []string{"seatunnel", "postgres", "mysql56"}, long: true},
 	{name: "table", measure: (*bench).table},
 	{name: "databases", measure: (*bench).databases, servers: []string{"postgres", "mysql"}},
 	{name: "objects", measure: (*bench).objects, servers: []string{"s3"}},
@@ -224,8 +226,12 @@ func (b bench) runGroup(g group) (err error) {
 	if err := b.printVersions(g.servers); err != nil {
 		return err
 	}
+	limit := 3 * b.patience()
+	if g.long {
+		limit *= time.Duration(rounds + 1)
+	}
 	var cancel func()
-	b.ctx, cancel = context.WithTimeoutCause(b.ctx, 3*b.patience(), errTooSlow)
+	b.ctx, cancel = context.WithTimeoutCause(b.ctx, limit, errTooSlow)
 	defer cancel()
 	// A query that hangs ends with its server. Kill fails if the group has none.
 	stop := context.AfterFunc(b.ctx, func() { _ = servers.Kill() })
