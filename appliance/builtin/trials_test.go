@@ -153,7 +153,6 @@ sink { Jdbc { url = "jdbc:sqlite:${dir}/x.db", table = t, generate_sink_sql = tr
 		model("Embedding", `vectorization_fields { v = name, w = doc }, model_provider = LOCAL, api_path = "${service}/embeddings"`),
 		model("Embedding", `vectorization_fields { v = name, w = doc }, model_provider = LOCAL, api_path = "${service}/slow/embeddings"`),
 		model("Embedding", `vectorization_fields { v = name, w = doc }, model_provider = LOCAL, api_path = "${service}/busy/embeddings", request_concurrency = 1`),
-		through(`Embedding { model = m, model_retry_max_attempts = 2, vectorization_fields { v = name }, model_provider = LOCAL, api_path = "${service}/busy/embeddings", request_concurrency = 1 }`),
 		model("Embedding", `vectorization_fields { v = name, w = doc }, model_provider = QIANFAN, secret_key = s, api_path = "${service}/embeddings", oauth_path = "${service}/token"`),
 		model("Embedding", `vectorization_fields { v = name, w = doc }, model_provider = CUSTOM, api_path = "${service}/embeddings"
   custom_config { custom_response_parse = "$.data[*].embedding", custom_request_headers { a = b }, custom_request_body { input = ["${input}"] } }`),

@@ -133,3 +133,16 @@ func TestOtherDimensionsAndImagesAreRefused(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestAttemptsIncludeTheFirst(t *testing.T) {
+	t.Parallel()
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadGateway) }))
+	defer s.Close()
+	input := transformtest.Schema(t, "a string")
+	tr := transformtest.MustOpen(t, "Embedding", input, `model_provider = ZHIPU, model = m, api_path = "`+s.URL+`"
+		vectorization_fields { v = a }, model_retry_max_attempts = 3, model_retry_backoff_ms = 0`)
+	_, err := tr.Apply(t.Context(), plugintest.Task(t, 1), transformtest.Batch(t, input, `[{"a": "x"}]`))
+	if err == nil || !strings.Contains(err.Error(), "tried 3 times") {
+		t.Error(err)
+	}
+}
