@@ -91,6 +91,9 @@ const rulesOfPeople = `
 // trials has the jobs for each plugin.
 var trials = map[string][]trial{
 	"env": {{before: []string{writeDatabase(orders, "generate_sink_sql = true"), writeNumbers}, jobs: []string{
+		`env { }
+source { FakeSource { schema { table = fake, fields { n = "decimal(4,2)" } }, rows = [ { kind = INSERT, fields = ["1.5"] } ] } }
+sink { LocalFile { path = "${dir}/out", tmp_path = "${dir}/tmp", file_format_type = json } }`,
 		// Exactly-once that cannot be kept: the rows of a query without a key have no order.
 		`env { }
 source { Jdbc { url = "jdbc:sqlite:${dir}/orders.db", query = "select count(*) as n from orders" } }

@@ -51,9 +51,10 @@ func readManifest(dir string) (out manifest, err error) {
 }
 
 // jobFilesIn lists the job files in a folder and below it, except those whose path has a part that begins with a dot or an underscore.
-func jobFilesIn(dir string) (files []string, err error) {
+// others are the files with other names, and links to folders.
+func jobFilesIn(dir string) (files, others []string, err error) {
 	if _, err := os.ReadDir(dir); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	err = fs.WalkDir(os.DirFS(dir), ".", func(path string, d fs.DirEntry, err error) error {
 		switch {
@@ -64,10 +65,12 @@ func jobFilesIn(dir string) (files []string, err error) {
 			}
 		case !d.IsDir() && slices.Contains([]string{".conf", ".config", ".hocon", ".json", ".sql"}, strings.ToLower(filepath.Ext(path))):
 			files = append(files, path)
+		case !d.IsDir():
+			others = append(others, path)
 		}
 		return err
 	})
-	return files, err
+	return files, others, err
 }
 
 func applyCommand(t *terminal) *cobra.Command {
@@ -129,7 +132,7 @@ func applyCommand(t *terminal) *cobra.Command {
 }
 
 func (t *terminal) readFolder(dir string, variables []string) (requests []savedjob.Request, err error) {
-	files, unlisted := jobFilesIn(dir)
+	files, _, unlisted := jobFilesIn(dir)
 	settings, err := readManifest(dir)
 	if err = cmp.Or(unlisted, err); err != nil {
 		return nil, err

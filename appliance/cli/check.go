@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"os"
 	"slices"
 	"strings"
 	"unicode"
@@ -26,23 +27,38 @@ import (
 func checkCommand(t *terminal) *cobra.Command {
 	var variables []string
 	var sample int
+	var output *string
 	c := &cobra.Command{
-		Use:   "check FILE",
+		Use:   "check FILE|DIR",
 		Short: "Check a job file and show what it would do",
 		Long: "Check reports all problems of a job file at once. For a valid file it prints the pipelines, the schema at each edge and\n" +
 			"the guarantee of each sink. It examines sources and targets as a run does, and writes nothing.\n\n" +
-			"Exit codes: 0 valid, 1 the sample could not be read, 3 invalid, a run would fail, or a database cannot be reached.",
-		Example: "  seikan check job.conf -i date=2024-01-31\n  seikan check job.conf --sample 5",
+			"For a folder, it prints a line for each job file: it runs as in SeaTunnel, gives other output, or cannot run. If a server\n" +
+			"does not answer, the line says what is not checked. -o json prints these results in full, also for one file.\n\n" +
+			"Exit codes: 0 valid, 1 the sample could not be read, 3 invalid, a run would fail, or a database cannot be reached.\n" +
+			"For a folder and with -o json: 3 if a file cannot run, otherwise 0.",
+		Example: "  seikan check job.conf -i date=2024-01-31\n  seikan check job.conf --sample 5\n  seikan check jobs -o json",
 		Args:    exactlyOne("a job file"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if sample < 0 {
 				return coded{exitUsage, fmt.Errorf("--sample %d: expected a number of rows", sample)}
+			}
+			info, err := os.Stat(args[0])
+			isFolder := err == nil && info.IsDir()
+			switch {
+			case sample > 0 && (isFolder || *output == "json"):
+				return coded{exitUsage, errors.New("--sample needs one job file, and prints no JSON")}
+			case isFolder:
+				return checkFolder(c.Context(), t, args[0], variables, *output)
+			case *output == "json":
+				return checkFiles(c.Context(), t, "", args, variables, *output)
 			}
 			t.ownWords = t.out.screen
 			return checkFile(c.Context(), t, args[0], checkOptions{variables: variables, sample: sample})
 		},
 	}
 	c.Flags().StringArrayVarP(&variables, "variable", "i", nil, "set `key=value` for ${key} in the file (repeatable)")
+	output = outputFlag(c)
 	c.Flags().IntVar(&sample, "sample", 0, "also read `N` rows, run them through the transforms and print what each sink would receive")
 	return c
 }

@@ -43,7 +43,7 @@ func writeReference(dir string) (int, error) {
 	pages := map[string]string{"README.md": indexPage(), "env.md": specPage(plan.EnvSpec), "configuration.md": configurationPage(),
 		"sql-functions.md": functionsPage(), "rest-api.md": restPage(), "error-codes.md": codesPage(),
 		"sql-views.md": viewsPage(), "commands.md": commandsPage(), "connectors.md": matrixPage(), "storage-keys.md": storageKeysPage(),
-		"difference-codes.md": differencesPage(), "type-mappings.md": typesPage(),
+		"difference-codes.md": differencesPage(), "deviations.md": deviationsPage(), "type-mappings.md": typesPage(),
 		"exit-codes.md": exitCodesPage(), "url-schemes.md": schemesPage(), "api-routes.md": apiRoutesPage()}
 	for _, s := range plugin.Specs("") {
 		pages[pageName(s)] = specPage(s)
@@ -101,6 +101,7 @@ These pages are generated from the code that runs, so they describe this version
 | [Sample queries](sql-samples.md) | Common questions about the job history, in SQL |
 | [Storage keys](storage-keys.md) | Every key of the checkpoint and backup storage |
 | [Error codes](error-codes.md) | Cause and fix of each code, such as CFG-081 |
+| [Deviations from SeaTunnel's output](deviations.md) | Where a job file gives other output than in SeaTunnel |
 | [Difference codes](difference-codes.md) | Every kind of difference in a [run report](../report.md) |
 | [Configuration](configuration.md) | Every key of ` + "`seatunnel.yaml`, `hazelcast.yaml`" + ` and the other files that a node reads |
 

@@ -4,13 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"strings"
 	"time"
 
 	"seikan/appliance/api"
 	"seikan/appliance/schedules"
 	"seikan/db/state"
+	"seikan/engine/foundation/platform"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/savedjob"
@@ -41,7 +40,7 @@ func (r scheduleRequest) createOnCluster(ctx context.Context, t *terminal, p clu
 		return coded{exitUsage, errors.New("--env-file is for timers: on a cluster, the job keeps the values that the environment has now")}
 	}
 	if r.zone == "" {
-		r.zone = hostZone()
+		r.zone = platform.ZoneName()
 		if r.zone == "" {
 			return coded{exitUsage, errors.New("the time zone of this machine has no name: add --timezone, such as --timezone Europe/Berlin")}
 		}
@@ -111,23 +110,4 @@ func notOnCluster(err error, name string) error {
 		return coded{exitNotFound, fmt.Errorf("job %s is not scheduled; seikan schedule list -m cluster shows the scheduled jobs", name)}
 	}
 	return err
-}
-
-// hostZone returns the name of this machine's time zone, "" if it has none.
-func hostZone() string {
-	if zone := os.Getenv("TZ"); zone != "" {
-		return strings.TrimPrefix(zone, ":")
-	}
-	if file, err := os.Readlink("/etc/localtime"); err == nil {
-		if _, zone, ok := strings.Cut(file, "zoneinfo/"); ok {
-			return zone
-		}
-	}
-	if text, err := os.ReadFile("/etc/timezone"); err == nil && len(strings.TrimSpace(string(text))) > 0 {
-		return strings.TrimSpace(string(text))
-	}
-	if name, offset := time.Now().Zone(); offset == 0 && name == "UTC" {
-		return "UTC"
-	}
-	return ""
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -24,7 +25,7 @@ func (l *loader) jvm() {
 	}
 	maps.Copy(l.props, r.out.Properties)
 	maps.Copy(l.props, l.o.Properties)
-	r.out.TimeZone = l.props["user.timezone"]
+	r.out.TimeZone = zoneName(l.props["user.timezone"])
 	l.cfg.JVM, l.xmxFrom = r.out, r.from["-Xmx"].from
 	for _, key := range slices.Sorted(maps.Keys(r.from)) {
 		w := r.from[key]
@@ -69,4 +70,15 @@ func (r *jvmReader) value(key string) string {
 		return fmt.Sprint(r.out.MemoryShare)
 	}
 	return r.out.Properties[strings.TrimPrefix(key, "-D")]
+}
+
+// zoneName returns the name that the time zone database has for Java's GMT+8 or GMT+08:00, whose sign is the opposite. It returns
+// other names unchanged.
+func zoneName(java string) string {
+	offset, isOffset := strings.CutPrefix(java, "GMT")
+	hours, err := strconv.Atoi(strings.TrimSuffix(offset, ":00"))
+	if !isOffset || err != nil {
+		return java
+	}
+	return fmt.Sprintf("Etc/GMT%+d", -hours)
 }

@@ -65,6 +65,8 @@ var seikanSection = section("seikan", "Seikan's own keys, which SeaTunnel ignore
 	whole("lease-ms", 8000, 1000, 600000, "Milliseconds for which a worker may run tasks without contact with the master. Hazelcast's heartbeat keys have no effect on it."),
 	whole("voter-replace-seconds", 60, 1, 86400, "Seconds after which another node takes over the vote of an offline one."),
 	whole("drain-seconds", 30, 1, 3600, "Seconds that a stopping node waits for its tasks to stop and move to other nodes. systemd waits accordingly."),
+	choice("compatibility", "seikan", "Default of `env.compatibility` for new runs, also in local mode. `seatunnel` reads and writes times and decimals "+
+		"as SeaTunnel does. Set it on every node.", "seikan", "seatunnel"),
 	toggle("rebalance", true, "Move streaming pipelines, one at a time and from a checkpoint, to nodes that run less than their share. The master's value counts."),
 	toggle("witness", false, "This node only votes, so that a cluster of two nodes survives the loss of one: it has the role master, runs no jobs, and hands leadership to another node as soon as one can take it. `seikan setup --witness` sets it."),
 	toggle("early-death-proof", true, "Declare a worker dead before its lease ends if its connection was closed and its port refuses connections from the master and one other node."),

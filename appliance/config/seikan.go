@@ -76,6 +76,9 @@ func (l *loader) seikan(s *option.Values) {
 	}
 	c.MaxTokenDays = int(s.Int("max-token-days"))
 	l.audit(s.Object("audit"))
+	if s.Given("compatibility") {
+		c.Compatibility = s.String("compatibility")
+	}
 	c.Rebalance = s.Bool("rebalance")
 	c.EarlyDeathProof = s.Bool("early-death-proof")
 	c.MinFreeBytes = l.size(s, "min-free-bytes")

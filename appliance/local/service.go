@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"sync"
 
 	"seikan/db/state"
 	"seikan/engine/jobfile/conf"
@@ -83,6 +84,7 @@ func hostOf(dir string, with func(context.Context, func(*State) error) error) jo
 	host := jobs.Host{
 		Services:        plugin.Services{Surveys: true, HashKey: hashKey((*hashkey.Store).Key)},
 		ExistingHashKey: hashKey((*hashkey.Store).Existing),
+		Compatibility:   sync.OnceValues(installedCompatibility),
 	}
 	host.FindConnection = func(ctx context.Context, name string) (spec *option.Spec, values *conf.Node, err error) {
 		err = with(ctx, func(l *State) (err error) {

@@ -29,6 +29,7 @@ func (s *Server) startJobService() {
 				HashKey:        s.services.HashKey.Key,
 			},
 			ExistingHashKey: s.services.HashKey.Existing,
+			Compatibility:   func() (plugin.Compatibility, error) { return plugin.Compatibility{Forms: s.Config.Compatibility}, nil },
 		},
 		Seal:  s.keys.Seal,
 		Open:  s.jobAPI.opened,

@@ -186,6 +186,7 @@ func (j *Jobs) restart(ctx context.Context, s Submit, op string) (d decision[str
 	d.statements = append(d.statements, j.keepApproval(ctx, s)...)
 	d.statements = append(d.statements, j.keepGroup(ctx, s)...)
 	d.statements = append(d.statements,
+		j.keepZone(s.ID),
 		db.S(`UPDATE job SET name = ?, mode = ?, status = ?, desired = ?, run_no = run_no + 1, run_id = ?,
 				restored_from = ?, text = ?, text_format = ?, submit_ms = ?, start_ms = NULL, finish_ms = NULL, error = '', allowed_ms = 0,
 				owner = ?, epoch = ?, version = version + 1, submit_op = ?, op_id = ?, metrics_json = '', shape = '' WHERE id = ?`,

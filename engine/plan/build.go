@@ -52,6 +52,10 @@ func build(ctx context.Context, file *job.File, common plugin.Job, schemas *sche
 	common.SchemaChanges = env.SchemaChanges
 	env.keepTypesOf(common)
 	env.keepOldLimits(common)
+	env.chooseForms(common)
+	zone, err := env.loadZone()
+	problems.AddErr(conf.Pos{}, err)
+	common.SeaTunnelZone = zone
 	common.RowLimit = env.RowLimit
 	common.NativeTypes = env.NativeTypes
 	common.Differences = new(report.Set)
@@ -68,7 +72,8 @@ func build(ctx context.Context, file *job.File, common plugin.Job, schemas *sche
 	wired := known && problems.Err() == nil
 	if wired {
 		b.planSources(sources)
-		order = b.planTransforms(order)
+		implied := b.planLocalTimes(sources)
+		order = append(implied, b.planTransforms(order)...)
 	} else {
 		b.checkOptions(slices.Concat(sources, transforms, sinks))
 	}
@@ -96,9 +101,10 @@ func build(ctx context.Context, file *job.File, common plugin.Job, schemas *sche
 	plan.Connections = slices.Compact(slices.Sorted(slices.Values(b.connectionNames)))
 	plan.connections = b.connections
 	plan.OldestRelease = common.OldestRelease
+	plan.SeaTunnelZone = zone
 	plan.OldDefaults = common.OldDefaults
 	plan.HandedOver = common.HandedOver != nil
-	plan.Unwatched = common.Unwatched || !common.Has(release.WatchedMirrors)
+	plan.Unwatched = common.OldForms || !common.Has(release.WatchedMirrors)
 	plan.Sealer = seal.New(common.HashKey, slices.ContainsFunc(transforms, isMask) && common.Has(release.SealedState))
 	return plan, nil
 }

@@ -48,21 +48,43 @@ func (b *builder) connectSinks(sinks []*node) {
 	}
 	for _, n := range sinks {
 		f, _ := plugin.FindSink(n.name) // the name is resolved
-		if f.Connect == nil {
-			continue
-		}
-		spec := f.Spec.ForConnection()
-		options, problems := spec.Parse(n.block)
-		if problems.Err() != nil || dependsOnTable(spec, n.block) {
-			continue
-		}
-		ctx, cancel := context.WithTimeout(b.ctx, connectWithin)
-		_, err := f.Connect(ctx, b.common, options, "")
-		cancel()
-		if err != nil {
-			b.problems.AddErr(n.at, withPluginName(n, err))
+		if err := connect(b.ctx, b.common, f, n.block); err != nil {
+			b.reportFailure(n, err)
 		}
 	}
+}
+
+// ConnectSinks returns a warning for each sink whose connection fails. It leaves out those that a dry run must reach.
+func (p *Plan) ConnectSinks(ctx context.Context, common plugin.Job) (warnings conf.Diagnostics) {
+	for _, pipeline := range p.Pipelines {
+		for _, s := range pipeline.Sinks {
+			first := s.Tables[0]
+			isLocal := first.NodeBound != nil && first.NodeBound.NodeBound().Reason != ""
+			if isLocal || (first.DryPreparer != nil && first.DryPreparer.CheckNeedsTarget()) {
+				continue
+			}
+			if err := connect(ctx, common, s.Factory, first.Options.Raw()); err != nil {
+				warnings.Add(conf.Diagnostic{Pos: first.Options.Pos(), Message: err.Error(), Cause: err, Warning: true})
+			}
+		}
+	}
+	return warnings
+}
+
+// connect tests the connection in the block of a sink, if it has one.
+func connect(ctx context.Context, common plugin.Job, f *plugin.SinkFactory, block *conf.Node) error {
+	if f.Connect == nil {
+		return nil
+	}
+	spec := f.Spec.ForConnection()
+	options, problems := spec.Parse(block)
+	if problems.Err() != nil || dependsOnTable(spec, block) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, connectWithin)
+	defer cancel()
+	_, err := f.Connect(ctx, common, options, "")
+	return err
 }
 
 // dependsOnTable reports whether a placeholder chooses the server of a sink.

@@ -43,6 +43,9 @@ var EnvSpec = &option.Spec{
 			Since: "0.3.0",
 			Doc: "The types of new targets. native keeps the meaning of UUIDs, JSON and instants; " +
 				"compatible creates the types and encodings that SeaTunnel job files expect."},
+		{Key: plugin.CompatibilityKey, Group: option.Job, Type: option.Enum, Choices: []string{plugin.OwnForms, plugin.SeaTunnelForms}, Since: "0.5.0",
+			Doc: "seatunnel reads and writes times and decimals as SeaTunnel does, in the time zone of the machine. " +
+				"Default: the setting of the installation, or else seikan. A restored job keeps its value."},
 		{Key: schemachange.Key, Group: option.Job, Type: option.Enum, Choices: []string{"apply", "ask", "ignore"}, Since: "0.3.0",
 			Doc: "What happens when the columns of a source table change, in change data capture and between the runs of a batch job. " +
 				"apply adds and widens columns, and asks before it loses data; ask copies the old columns until the change is " +
@@ -82,6 +85,7 @@ type Env struct {
 	SchemaChanges      schemachange.Policy
 	Pushdown           bool
 	NativeTypes        bool
+	Compatibility      plugin.Compatibility
 	Strict             bool // any difference fails the job
 	MemoryBytes        int64
 	MemoryScope        MemoryScope
@@ -141,6 +145,7 @@ func ParseEnv(v *conf.Node) (Env, conf.Diagnostics) {
 		Mirror:             o.Bool("mirror"),
 		SchemaChanges:      schemachange.Policy(o.String(schemachange.Key)),
 		NativeTypes:        o.String("types") == "native",
+		Compatibility:      plugin.Compatibility{Forms: o.String(plugin.CompatibilityKey)},
 		Pushdown:           o.Bool("pushdown"),
 		Strict:             o.Bool("strict"),
 		MemoryBytes:        o.Int("memory.bytes"),

@@ -1,8 +1,6 @@
 package plan
 
 import (
-	"slices"
-
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
@@ -12,7 +10,7 @@ import (
 
 // planFurtherRules adds a node that applies the next rule to each table of a planned one. The choice is nil after an error.
 func (b *builder) planFurtherRules(n *node, applied *tableChoice) (*node, *tableChoice) {
-	next := n.repeat()
+	next := n.insertBehind(*n, func(*node) bool { return true })
 	tn := *b.transform[n]
 	choice, err := applied.next(&tn)
 	if err != nil {
@@ -25,17 +23,6 @@ func (b *builder) planFurtherRules(n *node, applied *tableChoice) (*node, *table
 		return next, nil
 	}
 	return next, choice
-}
-
-// repeat inserts a copy of a node between the node and its children.
-func (n *node) repeat() *node {
-	next := *n
-	for _, child := range n.children {
-		child.parents[slices.Index(child.parents, n)] = &next
-	}
-	next.parents = []*node{n}
-	n.children = []*node{&next}
-	return &next
 }
 
 // next returns the choice for the output of the transform that has applied c. A rule follows its table through a rename.

@@ -25,7 +25,8 @@ type node struct {
 	at          conf.Pos // of the block
 	inPos       conf.Pos
 	outPos      conf.Pos
-	parallelism int // parallelism option, 0 when absent
+	parallelism int                      // parallelism option, 0 when absent
+	implied     *plugin.TransformFactory // of a transform that the job file does not have
 	parents     []*node
 	children    []*node // set by wire, like parents
 }
@@ -57,6 +58,14 @@ func readNode(kind string, index int, block *conf.Node, problems *conf.Diagnosti
 			Saying("a %s block without plugin_name", advice.Text(kind)))
 	}
 	return n
+}
+
+// transformFactory returns the factory of a transform.
+func (n *node) transformFactory() (f *plugin.TransformFactory, found bool) {
+	if n.implied != nil {
+		return n.implied, true
+	}
+	return plugin.FindTransform(n.name)
 }
 
 // spec returns the spec of the node's plugin, or nil if there is none.
@@ -206,4 +215,22 @@ func sortTransforms(transforms []*node, problems *conf.Diagnostics) []*node {
 		}
 	}
 	return order
+}
+
+// insertBehind puts a transform between n and some of the nodes that read it.
+func (n *node) insertBehind(transform node, moves func(child *node) bool) *node {
+	added := &transform
+	added.parents, added.children = []*node{n}, nil
+	children := n.children
+	n.children = []*node{added}
+	for _, child := range children {
+		if !moves(child) {
+			n.children = append(n.children, child)
+			continue
+		}
+		child.parents = slices.Clone(child.parents)
+		child.parents[slices.Index(child.parents, n)] = added
+		added.children = append(added.children, child)
+	}
+	return added
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
@@ -28,6 +29,8 @@ type Plan struct {
 	OldestRelease string
 	// OldDefaults is plugin.Job.OldDefaults.
 	OldDefaults bool
+	// SeaTunnelZone is plugin.Job.SeaTunnelZone.
+	SeaTunnelZone *time.Location
 	// Unwatched indicates that the job does not look for drift, because an earlier release has begun it or may run it.
 	Unwatched bool
 	// HandedOver indicates that SeaTunnel has begun the job.

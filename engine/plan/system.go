@@ -9,7 +9,7 @@ import (
 
 // keepsRows reports whether a node is a transform with plugin.TransformFactory.KeepsRows and a single input.
 func (n *node) keepsRows() bool {
-	f, found := plugin.FindTransform(n.name)
+	f, found := n.transformFactory()
 	return n.kind == "transform" && found && f.KeepsRows && len(n.parents) == 1
 }
 
@@ -20,7 +20,7 @@ func (n *node) onlyPicks() bool {
 		f, found := plugin.FindSink(n.name)
 		return found && f.Numerals
 	}
-	f, found := plugin.FindTransform(n.name)
+	f, found := n.transformFactory()
 	doesMore := func(child *node) bool { return !child.onlyPicks() }
 	return found && f.PicksColumns && len(n.parents) == 1 && !slices.ContainsFunc(n.children, doesMore)
 }
@@ -140,7 +140,7 @@ func conversionsAfter(source *node) plugin.Conversions {
 		return nil
 	}
 	n := source.children[0]
-	f, _ := plugin.FindTransform(n.name) // keepsRows has found it
+	f, _ := n.transformFactory() // keepsRows has found it
 	opts, problems := f.Spec.Parse(n.block)
 	if f.Conversions == nil || problems.Err() != nil { // problems are reported when the transform is made
 		return nil

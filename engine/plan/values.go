@@ -48,7 +48,7 @@ func feeds(n *node, meets func(*node) bool) bool {
 
 func asksForSentinels(n *node) bool {
 	if n.kind == "transform" {
-		f, found := plugin.FindTransform(n.name)
+		f, found := n.transformFactory()
 		return found && f.Sentinels == plugin.PrintsSentinels
 	}
 	f, found := plugin.FindSink(n.name)
@@ -70,6 +70,6 @@ func forbidsRounding(n *node) bool {
 }
 
 func refusesSentinels(n *node) bool {
-	f, found := plugin.FindTransform(n.name)
+	f, found := n.transformFactory()
 	return n.kind == "transform" && (!found || f.Sentinels == plugin.RefusesSentinels)
 }

@@ -25,6 +25,8 @@ type ResolvedSource struct {
 	VerbatimSource VerbatimSource
 	DocumentSource DocumentSource
 	GrowingSource  GrowingSource
+	UTCSource      UTCSource
+	RecordSource   RecordSource
 
 	// Changes.
 	ChangeSource   ChangeSource
@@ -58,6 +60,8 @@ func ResolveSource(s Source) ResolvedSource {
 	out.VerbatimSource, _ = s.(VerbatimSource)
 	out.DocumentSource, _ = s.(DocumentSource)
 	out.GrowingSource, _ = s.(GrowingSource)
+	out.UTCSource, _ = s.(UTCSource)
+	out.RecordSource, _ = s.(RecordSource)
 	out.ChangeSource, _ = s.(ChangeSource)
 	out.UnloggedSource, _ = s.(UnloggedSource)
 	out.SnapshotSource, _ = s.(SnapshotSource)

@@ -34,6 +34,10 @@ type Job struct {
 	// NativeTypes indicates that new targets get the types that keep the meaning of the values, and that no result
 	// depends on the time zone of the process (env.types). A target that exists keeps its encoding regardless.
 	NativeTypes bool
+	// Compatibility is the choice of the installation, or of a run that has begun. Plugins read SeaTunnelZone instead.
+	Compatibility Compatibility
+	// SeaTunnelZone is nil unless the job reads and writes values in SeaTunnel's forms. It then stands for the time zone of the JVM.
+	SeaTunnelZone *time.Location
 	// KeepsTypes indicates that the job continues from a checkpoint, and that NativeTypes is that of its first run.
 	KeepsTypes bool
 	// Started indicates that the job is running or starts again. Its plugins wait for a server that does not answer,
@@ -51,8 +55,8 @@ type Job struct {
 	// OldDefaults indicates that the job continues what a release before 0.3.0 began to write: sinks keep their default
 	// keys and upserts.
 	OldDefaults bool
-	// Unwatched indicates that the job continues what a release before 0.5.0 began: it does not look for drift.
-	Unwatched bool
+	// OldForms indicates that the job continues what a release before 0.5.0 began. It does not look for drift; see also KeepsOldForms.
+	OldForms bool
 	// OldestRelease is the release of the cluster's oldest node when the run was planned; "" without a cluster. See
 	// Has.
 	OldestRelease string

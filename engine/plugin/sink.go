@@ -35,6 +35,8 @@ type SinkFactory struct {
 	// System returns the kind of system to which the sink passes values on in that system's own text form, or "". See
 	// Job.TargetSystem. The options may have placeholders. It may be nil.
 	System func(opts *option.Values) string
+	// TakesInstants reports whether the sink stores a TimestampTZ as SeaTunnel stores its local time in Job.SeaTunnelZone. It may be nil.
+	TakesInstants func(opts *option.Values) bool
 	// LocalData is nil if the options never name data on the file system of a node.
 	LocalData LocalDataFunc
 	// DecimalDigits is the greatest precision of the decimals that the sink creates with env.types = native, if that exceeds

@@ -19,6 +19,8 @@ type State struct {
 // SourceFactory describes a source plugin to the registry.
 type SourceFactory struct {
 	Spec *option.Spec
+	// KeepsInstants indicates that the source may deliver a TimestampTZ in spite of Job.SeaTunnelZone. The plan converts those.
+	KeepsInstants bool
 	// New checks what the spec cannot, and finds the schemas of the tables. It may connect to do so.
 	New func(ctx context.Context, job Job, opts *option.Values) (Source, error)
 	// Connect is nil if there is nothing to connect to.

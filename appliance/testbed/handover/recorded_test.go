@@ -14,6 +14,8 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/seeds"
@@ -140,6 +142,7 @@ func TestMySQLContinuesInsideATransaction(t *testing.T) {
 
 	checkTwoPipelinesInLocalMode(s, source, moved)
 	checkChangedKey(s, newMySQL(t, server, newName()))
+	checkTopicOfRecords(s, source, moved)
 
 	s.store("3", 1, recorded(t, "mysql", moved...))
 	source.run("ALTER TABLE a MODIFY v varchar(30)")
@@ -149,6 +152,31 @@ func TestMySQLContinuesInsideATransaction(t *testing.T) {
 	target.run("ALTER TABLE a ADD w int")
 	s.Submit(s.node, jobText("mirror = true", source.capture("", "a", "b"), target.copies("")))
 	target.awaitCopy(source, "a", "b")
+}
+
+// checkTopicOfRecords hands over a job whose option topic SeaTunnel 2.3.8 has ignored.
+func checkTopicOfRecords(s *site, source *database, moved []string) {
+	t := s.t
+	named := newTopic(t, 1)
+	filled := &topic{name: named.name + ".handover.a", client: named.client}
+	admin := kadm.NewClient(named.client)
+	_, err := admin.CreateTopic(t.Context(), 1, 1, nil, filled.name)
+	check(t, err)
+	check(t, filled.produce(0, 0, 0))
+	into := func(topic string) string {
+		const format = "format = compatible_debezium_json"
+		return jobText("", source.capture(format+", debezium { database.server.name = "+named.name+" }", "a", "b"),
+			fmt.Sprintf("Kafka { bootstrap.servers = %q, topic = %q, %s }", named.brokers, topic, format))
+	}
+	s.store("5", 1, recorded(t, "mysql", moved...))
+	out, _ := s.node.Try("seatunnel.sh", "-c", s.file(into(named.name)), "-r", "5") // the job fails
+	contains(t, out, "the output after the handover differs", "topics such as "+filled.name)
+	s.restore("5", into("${topic}"))
+	wait.For(t, "rows 9 to 14 follow SeaTunnel's record", func() bool {
+		ends, err := admin.ListEndOffsets(t.Context(), filled.name)
+		return err == nil && ends[filled.name][0].Offset == 7
+	})
+	s.node.Run("seatunnel.sh", "-s", "5")
 }
 
 // checkChangedKey hands over a job that has deleted the old row of an update, but has not inserted the new one.

@@ -29,7 +29,7 @@ import (
 
 func init() {
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: source.Spec(), New: source.New, Connect: connection.Prober(false),
-		LocalData: connection.LocalData})
+		LocalData: connection.LocalData, KeepsInstants: true})
 	plugin.RegisterSink(&plugin.SinkFactory{
 		Spec:              sink.Spec(),
 		Guarantee:         sink.Guarantee,
@@ -43,6 +43,7 @@ func init() {
 		MultiTable:        true,
 		ExactlyOnceOption: "is_exactly_once",
 		System:            sink.System,
+		TakesInstants:     connection.HasZonedSessions,
 		New:               sink.Factory{Migrator: migrate.Migrator{}}.New,
 		Connect:           connection.Prober(true),
 	})

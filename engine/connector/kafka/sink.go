@@ -45,6 +45,8 @@ type sink struct {
 	ordersByKey bool // the partition of each change follows from its key
 	keyless     bool // nothing keeps the changes of a row in one partition
 	topics      *topics
+	handedOver  bool                // SeaTunnel has written the earlier messages
+	records     plugin.RecordSource // may be nil
 	// changed returns the sink for the table with other columns.
 	changed func(ctx context.Context, table *record.Schema) (*sink, error)
 }
@@ -58,6 +60,8 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 		// Positions of a source that does not read the same rows again mean nothing. The plan rejects such a job, or warns.
 		exactlyOnce: opts.String("semantics") == exactlyOnce && job.Replayable,
 		topics:      &topics{c: c, create: newTopic{partitions: int32(opts.Int("topic_partitions")), replicas: int16(opts.Int("topic_replicas"))}}}
+	s.records = plugin.ResolveSource(job.Origin).RecordSource
+	s.handedOver = job.HandedOver != nil && !job.KeepsTypes
 	s.lasting = batchTransaction
 	if job.Streaming {
 		s.lasting = streamTransaction

@@ -67,20 +67,17 @@ func (s *sink) Join(tables []plugin.Sink) plugin.JoinedSink {
 type joined []*sink
 
 // PrepareTables implements plugin.JoinedPreparer.
-func (j joined) PrepareTables(ctx context.Context, _ plugin.Task, tables []int, allowed func() error) error {
+func (j joined) PrepareTables(ctx context.Context, task plugin.Task, tables []int, allowed func() error) error {
 	client, err := j[0].c.open(ctx)
 	if err != nil {
 		return err
 	}
 	defer client.Close()
 	for _, i := range tables {
-		if j[i].topic == "" {
-			continue
-		}
 		if err := allowed(); err != nil {
 			return err
 		}
-		if err := j[i].prepare(ctx, client); err != nil {
+		if err := j[i].prepare(ctx, task, client); err != nil {
 			return fmt.Errorf("prepare %s: %w", strings.TrimSpace("table "+j[i].table), err)
 		}
 	}

@@ -164,8 +164,8 @@ func (t *topics) batchBytes(name string) int32 {
 }
 
 // PrepareTable implements plugin.TablePreparer. It makes sure that the topic exists.
-func (s *sink) PrepareTable(ctx context.Context, _ plugin.Task) error {
-	if s.topic == "" {
+func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
+	if s.topic == "" && s.records == nil {
 		return nil
 	}
 	client, err := s.c.open(ctx)
@@ -173,10 +173,13 @@ func (s *sink) PrepareTable(ctx context.Context, _ plugin.Task) error {
 		return err
 	}
 	defer client.Close()
-	return s.prepare(ctx, client)
+	return s.prepare(ctx, task, client)
 }
 
-func (s *sink) prepare(ctx context.Context, client *kgo.Client) error {
+func (s *sink) prepare(ctx context.Context, task plugin.Task, client *kgo.Client) error {
+	if err := s.showStoredRecords(ctx, task, client); err != nil || s.topic == "" {
+		return err
+	}
 	found, err := s.topics.find(ctx, client, s.topic, false)
 	if err == nil && int(s.partitioner.fixed) >= found.partitions {
 		err = retry.Permanent(fmt.Errorf("topic %s has %d partitions, so there is no partition %d (they are numbered from 0)", s.topic, found.partitions, s.partitioner.fixed))

@@ -59,6 +59,10 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if err != nil {
 		return nil, err
 	}
+	spelling, err := chooseTypes(ctx, job, opts, c)
+	if err != nil {
+		return nil, err
+	}
 	db := &database{conn: c, timeout: o.Timeout, log: job.Log, differences: job.Differences, mirror: job.Mirror}
 	db.rowLimit = job.RowLimit
 	db.job = job.ID
@@ -122,6 +126,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		Pattern:  pattern,
 		Identify: db.identify,
 		Rules:    inspected.Rules,
+		Spelling: spelling,
 		Earlier:  job.OldDefaults,
 		Stop:     db.stopOffset(opts),
 	}
@@ -135,6 +140,19 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		config.Start = func(ctx context.Context, _ cdc.Offset) (cdc.Offset, error) { return start(ctx) }
 	}
 	return cdc.NewSource(config), nil
+}
+
+// chooseTypes sets how a connection reads TIMESTAMP and TINYINT(1), and returns cdc.Config.Spelling.
+func chooseTypes(ctx context.Context, job plugin.Job, opts *option.Values, c *jdbcsource.Connection) (*cdc.Spelling, error) {
+	spelling, err := cdc.NewSpelling(ctx, job, opts)
+	switch {
+	case spelling == nil:
+		c.AssumeZone(job)
+	case !job.KeepsOldForms(): // records need the values as they are stored
+		spelling.Former.Zone, c.Target.Zone = c.Target.Zone, nil
+		spelling.Former.Booleans, c.Target.TinyIsBit = c.Target.TinyIsBit, false
+	}
+	return spelling, err
 }
 
 // offsetFunc finds an offset when the job runs.

@@ -133,6 +133,9 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if err := config.ChoosePolicy(job, ""); err != nil {
 		return nil, err
 	}
+	if config.Spelling, err = cdc.NewSpelling(ctx, job, opts); err != nil {
+		return nil, err
+	}
 	config.Rules = inspected.Rules
 	config.FollowsKeyless = db.followsKeyless
 	config.Has = job.Has

@@ -9,7 +9,7 @@ import (
 
 func init() {
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec(), New: newSource, Connect: connect, Slot: replicationSlot, Exclusive: exclusiveSlot,
-		Position: cdc.Position})
+		Position: cdc.Position, KeepsInstants: true})
 }
 
 // The startup modes.

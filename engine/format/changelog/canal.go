@@ -31,7 +31,7 @@ func (Canal) Reading(_ context.Context, job plugin.Job, opts *option.Values, dec
 }
 
 // Writing implements plugin.MessageFormat.
-func (Canal) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, _ string, part plugin.MessagePart) (plugin.MessageWriting, error) {
+func (Canal) Writing(_ context.Context, job plugin.Job, opts *option.Values, schema *record.Schema, _ string, part plugin.MessagePart) (plugin.MessageWriting, error) {
 	e := dataEnvelope(schema, "es", textvalue.AppendInt)
 	if opts.Bool(MergeUpdate.Key) { // Canal's consumers expect lists of rows; the default is the single object that SeaTunnel writes
 		for _, parts := range [][]string{e.insert[:], e.remove[:], e.update[:], e.onlyNew[:]} {
@@ -40,7 +40,7 @@ func (Canal) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schem
 			}
 		}
 	}
-	return newWriting(opts, schema, part, e)
+	return newWriting(job, opts, schema, part, e)
 }
 
 // dataEnvelope returns the envelope that dataParser reads. The member called time has the time of the change.

@@ -57,7 +57,7 @@ func (Debezium) WriteOptions() []option.Option {
 }
 
 // Writing implements plugin.MessageFormat.
-func (Debezium) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, topic string,
+func (Debezium) Writing(_ context.Context, job plugin.Job, opts *option.Values, schema *record.Schema, topic string,
 	part plugin.MessagePart) (plugin.MessageWriting, error) {
 	source := `,"source":{"db":` + quoted(schema.Path.Database) + `,"schema":` + quoted(schema.Path.Schema) + `,"table":` + quoted(schema.Path.Table) + `}`
 	end := func(op string) string { return source + `,"op":"` + op + `","ts_ms":` }
@@ -72,5 +72,5 @@ func (Debezium) Writing(_ context.Context, _ plugin.Job, opts *option.Values, sc
 	if opts.Given(EmbedSchema.Key) && opts.Bool(EmbedSchema.Key) {
 		return embeddedWriting(opts, schema, topic, part, e), nil
 	}
-	return newWriting(opts, schema, part, e)
+	return newWriting(job, opts, schema, part, e)
 }

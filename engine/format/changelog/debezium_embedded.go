@@ -54,16 +54,21 @@ func (r *Records) columnEncoding(c record.Column) (connectType, valueAppender) {
 		return field, appendUTC
 	}
 	field, appender := r.encoding(c.Type, "")
-	element := &field
+	field.nameContent(c.Content)
+	return field, appender
+}
+
+// nameContent gives a type, or that of its elements, the logical type for a content.
+func (t *connectType) nameContent(content record.Content) {
+	element := t
 	for element.Items != nil {
 		element = element.Items
 	}
-	for name, content := range logicalContents {
-		if c.Content == content {
+	for name, named := range logicalContents {
+		if content == named {
 			element.Name = name
 		}
 	}
-	return field, appender
 }
 
 func appendUTC(dst []byte, column arrow.Array, row int) []byte {

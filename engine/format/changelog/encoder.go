@@ -35,7 +35,7 @@ type writing struct {
 }
 
 // newWriting returns the writing for a format. Keys of messages have no envelope.
-func newWriting(opts *option.Values, schema *record.Schema, part plugin.MessagePart, e envelope) (plugin.MessageWriting, error) {
+func newWriting(job plugin.Job, opts *option.Values, schema *record.Schema, part plugin.MessagePart, e envelope) (plugin.MessageWriting, error) {
 	values, err := textvalue.GivenFormats(opts)
 	if err != nil {
 		return nil, err
@@ -43,6 +43,7 @@ func newWriting(opts *option.Values, schema *record.Schema, part plugin.MessageP
 	if err := delimited.Supported(schema, values); err != nil {
 		return nil, err
 	}
+	values.Stripped = job.SeaTunnelZone != nil
 	printer := func(b *record.Batch) delimited.RowPrinter { return json.Printer(b, values) }
 	if part == plugin.KeyPart {
 		return &delimited.MessageWriting{Bind: printer}, nil

@@ -31,7 +31,7 @@ func (Maxwell) Reading(_ context.Context, job plugin.Job, opts *option.Values, d
 }
 
 // Writing implements plugin.MessageFormat.
-func (Maxwell) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, _ string, part plugin.MessagePart) (plugin.MessageWriting, error) {
+func (Maxwell) Writing(_ context.Context, job plugin.Job, opts *option.Values, schema *record.Schema, _ string, part plugin.MessagePart) (plugin.MessageWriting, error) {
 	seconds := func(dst []byte, ms int64) []byte { return textvalue.AppendInt(dst, ms/1000) }
-	return newWriting(opts, schema, part, dataEnvelope(schema, "ts", seconds))
+	return newWriting(job, opts, schema, part, dataEnvelope(schema, "ts", seconds))
 }

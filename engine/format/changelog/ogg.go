@@ -31,8 +31,8 @@ func (OGG) Reading(_ context.Context, job plugin.Job, opts *option.Values, decla
 }
 
 // Writing implements plugin.MessageFormat. SeaTunnel writes the envelope of Canal.
-func (OGG) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, _ string, part plugin.MessagePart) (plugin.MessageWriting, error) {
-	return newWriting(opts, schema, part, dataEnvelope(schema, "es", textvalue.AppendInt))
+func (OGG) Writing(_ context.Context, job plugin.Job, opts *option.Values, schema *record.Schema, _ string, part plugin.MessagePart) (plugin.MessageWriting, error) {
+	return newWriting(job, opts, schema, part, dataEnvelope(schema, "es", textvalue.AppendInt))
 }
 
 // oggParser finds the rows in messages of GoldenGate's JSON formatters: {"op_type":"U","before":{…},"after":{…}}, or the members of the

@@ -1,6 +1,7 @@
 package changelog
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strconv"
@@ -22,6 +23,9 @@ type Records struct {
 	KeySchema, ValueSchema bool   // the JSON has the parts schema and payload
 	Tombstones             bool   // a record without a value follows each delete
 	Decimals               string // precise, double or string
+	// IsFormer reports whether a topic keeps the spelling of release 0.4.0, which had the types of Former. It may be nil.
+	IsFormer func(topic string) bool
+	Former   FormerTypes
 
 	exact  bool // nanoseconds are kept
 	tables map[string]*recordTable
@@ -145,20 +149,31 @@ var notInTopic = lazyregexp.New(`[^a-zA-Z0-9._-]`)
 // InTopic returns a name as Debezium spells it in the name of a topic.
 func InTopic(name string) string { return notInTopic.ReplaceAllString(name, "_") }
 
+// Topic returns the topic of the records of a table.
+func (r *Records) Topic(table record.TablePath) string {
+	return InTopic(r.Prefix + "." + cmp.Or(table.Schema, table.Database) + "." + table.Table)
+}
+
 func (r *Records) table(s *record.Schema) *recordTable {
 	if t := r.tables[s.Table()]; t != nil && t.schema == s {
 		return t
 	}
-	namespace := s.Path.Database
-	source := `,"source":{"connector":` + quoted(r.Connector) + `,"name":` + quoted(r.Prefix) + `,"db":` + quoted(s.Path.Database)
+	topic := r.Topic(s.Path)
+	isFormer := r.IsFormer != nil && r.IsFormer(topic)
+	source := `,"source":{"version":"seikan",`
+	encoding, prefix := r.debeziumEncoding, connectPrefix
+	if isFormer {
+		source = `,"source":{`
+		encoding, prefix = r.formerEncoding, schemaPrefix
+	}
+	source += `"connector":` + quoted(r.Connector) + `,"name":` + quoted(r.Prefix) + `,"db":` + quoted(s.Path.Database)
 	if s.Path.Schema != "" {
-		namespace = s.Path.Schema
 		source = source + `,"schema":` + quoted(s.Path.Schema)
 	}
-	t := &recordTable{schema: s, topic: InTopic(r.Prefix + "." + namespace + "." + s.Path.Table), source: source + `,"table":` + quoted(s.Path.Table) + `,"ts_ms":`}
+	t := &recordTable{schema: s, topic: topic, source: source + `,"table":` + quoted(s.Path.Table) + `,"ts_ms":`}
 	var fields, keyFields []connectType
 	for i, c := range s.Columns {
-		typ, appender := r.encoding(c.Type, c.Source)
+		typ, appender := encoding(c)
 		typ.Field, typ.Optional = c.Name, true // the old row of PostgreSQL may have only the key
 		fields = append(fields, typ)
 		t.all = append(t.all, i)
@@ -174,10 +189,14 @@ func (r *Records) table(s *record.Schema) *recordTable {
 		}
 	}
 	if r.KeySchema {
-		t.keyPrefix = schemaPrefix(connectType{Type: "struct", Name: t.topic + ".Key", Fields: keyFields})
+		t.keyPrefix = prefix(connectType{Type: "struct", Name: t.topic + ".Key", Fields: keyFields})
 	}
 	if r.ValueSchema {
-		t.valuePrefix = schemaPrefix(r.envelope(t.topic, fields))
+		envelope := r.envelope(t.topic, fields)
+		if source := envelope.field("source"); !isFormer {
+			source.Fields = slices.Insert(source.Fields, 0, connectType{Field: "version", Type: "string"})
+		}
+		t.valuePrefix = prefix(envelope)
 	}
 	if r.tables == nil {
 		r.tables = map[string]*recordTable{}

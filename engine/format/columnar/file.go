@@ -54,6 +54,8 @@ type Annotated interface {
 type WallClocked interface {
 	// StoresInstants reports whether the file declares a column that is not nested as instants.
 	StoresInstants(column int) bool
+	// IsNormalized reports whether a column has timestamps, at any depth, and its writer has converted all of them to UTC.
+	IsNormalized(column int) bool
 }
 
 // Truncator is a File whose timestamps may have more digits than their ReadType.

@@ -29,7 +29,7 @@ func (r *Reading) Accept(schema *record.Schema, offer plugin.Pushdown) (out plug
 	out.Omitted = slices.DeleteFunc(slices.Clone(offer.Omitted), func(name string) bool { return schema.Index(name) < 0 })
 	typeOf := func(test *predicate.Predicate) record.Type { return schema.Columns[schema.Index(test.Column)].Type }
 	out.Where = offer.Where.Map(func(test *predicate.Predicate) *predicate.Predicate {
-		if schema.Index(test.Column) < 0 || (test.Compares() && !r.Summarizes(typeOf(test).Kind)) {
+		if schema.Index(test.Column) < 0 || (test.Compares() && !r.hasBounds(typeOf(test).Kind)) {
 			return nil
 		}
 		return test

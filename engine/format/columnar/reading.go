@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"seikan/engine/format/compress"
 	"seikan/engine/foundation/advice"
@@ -22,6 +23,8 @@ type Reading struct {
 	warned     plugin.WarnOnce
 
 	keepsInstants bool
+	zone          *time.Location // see ShowInstantsIn; may be nil
+	normalized    []string       // see StoredInstants
 }
 
 // KeepInstants makes Schema return a TimestampTZ with a LocalZone for each undeclared column that all WallClocked files
@@ -105,6 +108,7 @@ func (r *Reading) Open(ctx context.Context, task plugin.Task, split plugin.Split
 		in.source.Close()
 		return nil, in.source.Fail(err)
 	}
+	r.showInstants(in.File, rows.out.columns)
 	rows.narrow(task.Pushdown[split.Table])
 	return rows, nil
 }

@@ -98,6 +98,7 @@ func (r *Reading) look(ctx context.Context, f plugin.File, s *survey) error {
 			s.path = append(s.path, name)
 		}
 	}
+	r.noteInstants(in.File)
 	if err := s.add(in.File, f.Name()); err != nil {
 		return in.source.Fail(err)
 	}

@@ -17,7 +17,10 @@ var rowField = option.Option{Key: "json_row_field", Type: option.String, Example
 	Doc: "json: the array with the rows, if each file is an object around them. By default, it is found by the columns of the schema, unless `strictness` is set."}
 
 // Format is the plugin.Format.
-type Format struct{}
+type Format struct {
+	// Stripped is textvalue.Options.Stripped.
+	Stripped bool
+}
 
 // Name implements plugin.Format.
 func (Format) Name() string { return "json" }
@@ -93,6 +96,7 @@ func (f Format) writing(opts *option.Values, schema *record.Schema, embedded []b
 	if err != nil {
 		return nil, err
 	}
+	values.Stripped = f.Stripped
 	if err := delimited.Supported(schema, values); err != nil {
 		return nil, err
 	}

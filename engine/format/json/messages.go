@@ -201,7 +201,7 @@ func ended(data []byte, i int) (int, error) {
 }
 
 // Writing implements plugin.MessageFormat.
-func (Messages) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, _ string, _ plugin.MessagePart) (plugin.MessageWriting, error) {
+func (Messages) Writing(_ context.Context, job plugin.Job, opts *option.Values, schema *record.Schema, _ string, _ plugin.MessagePart) (plugin.MessageWriting, error) {
 	charset, err := delimited.CharsetOption(opts)
 	if err != nil {
 		return nil, err
@@ -210,6 +210,7 @@ func (Messages) Writing(_ context.Context, _ plugin.Job, opts *option.Values, sc
 	if err != nil {
 		return nil, err
 	}
+	values.Stripped = job.SeaTunnelZone != nil
 	return &delimited.MessageWriting{Charset: charset, Bind: func(b *record.Batch) delimited.RowPrinter { return Printer(b, values) }},
 		delimited.Supported(schema, values)
 }

@@ -23,7 +23,7 @@ func printer(b *record.Batch, o textvalue.Options, embedded []bool) delimited.Ro
 		case embedded != nil && embedded[i] && col.Len() > 0:
 			parts[i].Print = embeddedPrinter(col.(*array.String))
 		case col.NullN() > 0 || col.Len() == 0:
-		case k == record.Int, k == record.BigInt, k == record.Decimal:
+		case k == record.Int, k == record.BigInt, k == record.Decimal && !o.Stripped:
 			parts[i].Print = textvalue.Bind(c.Type, textvalue.Options{}, col)
 		case (k == record.Date || k == record.Timestamp) && !o.HasPattern(c.Type):
 			parts[i].Print, quote = textvalue.Bind(c.Type, o, col), `"`

@@ -37,6 +37,24 @@ func WriterZone(f columnar.File) (zone string, converted bool) {
 	return zone, converted
 }
 
+// IsNormalized implements columnar.WallClocked. Java's writers normalize int96; others name their zone if they do.
+func (f *file) IsNormalized(column int) bool {
+	namesZone := f.writerZone != nil && *f.writerZone != "UTC"
+	normalizesInt96 := namesZone || strings.HasPrefix(f.reader.MetaData().GetCreatedBy(), "parquet-mr")
+	if f.int96(column) || (len(f.blocks) > 0 && f.hasInt96(0, column)) {
+		return normalizesInt96
+	}
+	var instants, locals bool
+	rebuild(f.arrow.Manifest.Fields[column].Field.Type, func(part arrow.DataType) arrow.DataType {
+		if t, ok := part.(*arrow.TimestampType); ok {
+			instants = instants || t.TimeZone != ""
+			locals = locals || t.TimeZone == ""
+		}
+		return part
+	})
+	return instants && !locals
+}
+
 // int96Column reads int96 timestamps as microseconds. arrow-go reads them as nanoseconds, which cannot represent
 // dates after 2262, but 9999-12-31 is common in data warehouses.
 type int96Column struct {

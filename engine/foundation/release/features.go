@@ -32,6 +32,9 @@ const (
 	VerifiedCutovers Feature = "0.5.0"
 	// WatchedMirrors verifies a table of a new mirror after a change has found no row, and new saved mirrors on a schedule.
 	WatchedMirrors Feature = "0.5.0"
+	// SeaTunnelForms lets an installation choose SeaTunnel's forms of values. Empty targets get Debezium's spellings, and the file
+	// options that SeaTunnel honors without their switch.
+	SeaTunnelForms Feature = "0.5.0"
 	// VoteHandovers gives the vote of a node that is drained or stops to a spare.
 	VoteHandovers Feature = "0.5.0"
 )

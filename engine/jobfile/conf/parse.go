@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/lazyregexp"
 )
 
 // Options controls how Parse reads.
@@ -249,7 +250,7 @@ func (p *parser) entry(b *body) bool {
 	more := p.take("+=")
 	if !more && !p.take("=") && !p.take(":") && p.peek() != '{' {
 		problem := Diagnostic{Code: codeSyntax, Pos: keyPos, Label: "expected =, : or {"}.
-			Saying("no value follows %q", name)
+			Saying("no value follows %q", secretAfterKey.ReplaceAllString(name, "$1"))
 		if strings.ContainsAny(name, "<>()") {
 			problem.Help = `a value with a comma in it, such as "map<string, int>", must be quoted`
 		}
@@ -389,3 +390,6 @@ func (p *parser) key() ([]element, bool) {
 		some, end = true, p.mark()
 	}
 }
+
+// secretAfterKey matches the key that a secret has become part of, because the equals sign between them is missing.
+var secretAfterKey = lazyregexp.New(`(?is)^(\S*(?:pass|secret|token|key)\S*)\s.*`)

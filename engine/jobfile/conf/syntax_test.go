@@ -113,6 +113,7 @@ var syntaxRows = []struct{ name, text, want string }{
 	{"append to text", "a = x\na += 1", `!+= needs a list`},
 	{"option in a section", "source { parallelism = 1 }", `!"parallelism" is not a plugin`},
 	{"dollar in a key", "a${b} = 1", `!is not allowed in an unquoted key`},
+	{"a secret without an equals sign", "password \"hidden\"\nb = 1", `!no value follows "password"`},
 	{"no value", "a\nb = 1", `!no value follows "a"`},
 	{"no value after the sign", "a =\nb = 1", `!"a" has no value`},
 	{"no value before a brace", "x { a = }", `!"a" has no value`},

@@ -39,7 +39,6 @@ func (s *Service) Check(ctx context.Context, d Draft) (*plan.Plan, conf.Diagnost
 
 // pastOf returns the version that is stored with the cursors of a draft's job. A run adapts the targets of that version.
 func (s *Service) pastOf(ctx context.Context, d Draft, p *plan.Plan) (past task.Past, _ error) {
-	readsOnlyNew := func(p *plan.Pipeline) bool { return p.Source.Source.Traits().OnlyNew }
 	if s.State == nil || !slices.ContainsFunc(p.Pipelines, readsOnlyNew) {
 		return past, nil
 	}

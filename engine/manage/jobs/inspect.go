@@ -14,6 +14,7 @@ import (
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/submit"
 	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -67,6 +68,11 @@ func (s *Service) Inspect(ctx context.Context, subject Subject) (*Inspection, er
 	common.HashKey = s.Host.ExistingHashKey
 	if common.OldTableNames, err = s.oldTableNamesOf(ctx, common, subject.Run, Draft{File: subject.File, Path: subject.Path}); err != nil {
 		return nil, err
+	}
+	if j, invalid := submit.FromFile(submit.Request{Path: subject.Path}, subject.File); invalid == nil { // otherwise the plan fails
+		if common.Compatibility, err = s.lastCompatibility(ctx, subject.File, j.Identity(), common.Compatibility); err != nil {
+			return nil, err
+		}
 	}
 	p, err := s.build(ctx, subject.File, common)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/manage/deviation"
 	"seikan/engine/manage/exclusive"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
@@ -101,7 +102,7 @@ func (s *Service) PlanRun(ctx context.Context, row state.Job, log *slog.Logger) 
 	if err != nil || row.Status != state.Initializing {
 		return p, err
 	}
-	s.warnOfOldTargets(ctx, row.ID, p)
+	s.recordWarnings(ctx, row.ID, p)
 	if err := exclusive.CheckServers(ctx, s.pluginsOf(row.ID), file); err != nil || row.RestoredFrom != "" {
 		return p, err
 	}
@@ -180,6 +181,9 @@ func (s *Service) Prepare(ctx context.Context, j *submit.Job, log *slog.Logger) 
 		return nil, err
 	}
 	common.File = j.Path
+	if j.Path == "" { // a copy is no job file of SeaTunnel
+		common.Compatibility.Forms = plugin.OwnForms
+	}
 	if common, err = s.withHistory(ctx, common, j.ID, j.Identity()); err != nil {
 		return nil, err
 	}
@@ -193,7 +197,7 @@ func (s *Service) Prepare(ctx context.Context, j *submit.Job, log *slog.Logger) 
 		}
 		common.HandedOver = taken.Positions
 	}
-	p, err := s.build(ctx, j.File, common)
+	p, err := s.buildRun(ctx, j.File, j.Identity(), &common)
 	if err != nil {
 		return nil, err
 	}
@@ -209,7 +213,6 @@ func (p *Prepared) CheckStart(ctx context.Context) error {
 		return err
 	}
 	same := p.job.Identity()
-	readsOnlyNew := func(p *plan.Pipeline) bool { return p.Source.Source.Traits().OnlyNew }
 	if p.job.Restore || same == (submit.Identity{}) || !slices.ContainsFunc(p.Plan.Pipelines, readsOnlyNew) {
 		return nil
 	}
@@ -240,6 +243,9 @@ func (p *Prepared) started() plugin.Job {
 func (s *Service) forNewRun(ctx context.Context, log *slog.Logger, options []option.Addition) (common plugin.Job, err error) {
 	common = s.Host.Plugins()
 	common.Log = cmp.Or(log, common.Log)
+	if common.Compatibility, err = s.Host.compatibility(); err != nil {
+		return common, err
+	}
 	if s.Cluster != nil {
 		common.OldestRelease, err = s.Cluster.OldestRelease(ctx, options)
 	}
@@ -251,8 +257,11 @@ func (s *Service) forPlannedRun(row state.Job) (common plugin.Job, err error) {
 	common = s.Host.Plugins()
 	if s.Cluster != nil {
 		common.FindConnection = s.Cluster.ConnectionsOf(row.ID)
-		common.OldestRelease, err = plannedRelease(row)
+		if common.OldestRelease, err = plannedRelease(row); err != nil {
+			return common, err
+		}
 	}
+	common.Compatibility, err = s.plannedCompatibility(row)
 	return common, err
 }
 
@@ -277,6 +286,15 @@ func (s *Service) withHistory(ctx context.Context, common plugin.Job, jobID stri
 	common.AcceptedSchemas = task.AcceptedSchemas(s.State, common)
 	common.JobNotes = state.InheritedNotes{Notes: s.State.Notes(jobID), Name: same.Name, File: same.File}
 	common.OldTableNames = s.oldTableNames(common, jobID, same)
+	if !common.Compatibility.Fixed {
+		zone, planned, err := s.State.SeaTunnelZone(ctx, jobID)
+		if err != nil {
+			return common, err
+		}
+		if planned {
+			common.Compatibility = plugin.StoredCompatibility(zone)
+		}
+	}
 	return checkpoint.WithSavedRules(ctx, s.State, s.Blobs, common)
 }
 
@@ -291,14 +309,18 @@ func (s *Service) buildStored(ctx context.Context, row state.Job, file *job.File
 		return nil, err
 	}
 	common.File = path
-	if common, err = s.withHistory(ctx, common, row.ID, submit.Identity{Name: name, File: path}); err != nil {
+	same := submit.Identity{Name: name, File: path}
+	if common, err = s.withHistory(ctx, common, row.ID, same); err != nil {
 		return nil, err
 	}
-	return s.build(ctx, file, common)
+	return s.buildRun(ctx, file, same, &common)
 }
 
 func (s *Service) build(ctx context.Context, file *job.File, common plugin.Job) (*plan.Plan, error) {
 	p, err := plan.Build(ctx, file, common)
+	if err == nil {
+		p.Warnings = append(p.Warnings, deviation.Warnings(p)...)
+	}
 	if s.Cluster != nil {
 		err = s.Cluster.Explain(err)
 	}

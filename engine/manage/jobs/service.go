@@ -46,6 +46,15 @@ type Host struct {
 
 	// ExistingHashKey replaces HashKey in an Inspection, because a new key cannot match the hashes in a target.
 	ExistingHashKey func(context.Context) ([]byte, error)
+	// Compatibility returns the choice of the installation. It may be nil.
+	Compatibility func() (plugin.Compatibility, error)
+}
+
+func (h Host) compatibility() (plugin.Compatibility, error) {
+	if h.Compatibility == nil {
+		return plugin.Compatibility{}, nil
+	}
+	return h.Compatibility()
 }
 
 // FindConnection is the type of plugin.Services.FindConnection.

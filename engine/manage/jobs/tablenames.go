@@ -11,6 +11,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/change"
+	"seikan/engine/manage/deviation"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -102,14 +103,14 @@ func (s *Service) beganWithOldNames(ctx context.Context, jobID string, same subm
 	return slices.ContainsFunc(version.Tables, func(t change.Table) bool { return t.Name == plugin.UnnamedTable }), err
 }
 
-// warnOfOldTargets adds the warnings about kept targets to the events of a run, where its submitter sees them.
-func (s *Service) warnOfOldTargets(ctx context.Context, jobID string, p *plan.Plan) {
+// recordWarnings adds the warnings about kept targets and about times to the events of a run, where its submitter sees them.
+func (s *Service) recordWarnings(ctx context.Context, jobID string, p *plan.Plan) {
 	for _, warning := range p.Warnings {
-		if !errors.Is(warning.Cause, plan.ErrOldTarget) {
+		if !errors.Is(warning.Cause, plan.ErrOldTarget) && !errors.Is(warning.Cause, deviation.ErrOtherOutput) {
 			continue
 		}
 		if err := s.State.AddEvent(ctx, jobID, state.WarningKind, warning.Message+"; "+warning.Help, ""); err != nil {
-			s.Log.Debug("the warning about a kept target was not recorded", "job", jobID, "error", err)
+			s.Log.Debug("a warning was not recorded", "job", jobID, "error", err)
 		}
 	}
 }

@@ -107,6 +107,7 @@ type Comparison struct {
 
 // Job compares what a job would write now with what its targets have. Nothing is written.
 func Job(ctx context.Context, p *plan.Plan, common plugin.Job, o Options) (*Comparison, error) {
+	common.SeaTunnelZone = p.SeaTunnelZone // the targets are read as they were written
 	c := &Comparison{plan: p, common: common, wait: o.Wait, partRows: cmp.Or(o.partRows, partRows), onlyTable: o.Table}
 	if o.RowsPerSecond > 0 {
 		c.perRow = time.Second / time.Duration(o.RowsPerSecond)

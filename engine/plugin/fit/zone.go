@@ -200,6 +200,41 @@ func Rezone(values arrow.Array, from, to *time.Location) arrow.Array {
 	return relabel(values.Data(), values.DataType(), children...)
 }
 
+// RezoneAs is Rezone with a result of type t, which differs from that of the values only as WithTimestamps makes it.
+func RezoneAs(values arrow.Array, from, to *time.Location, t record.Type) arrow.Array {
+	moved := Rezone(values, from, to)
+	defer moved.Release()
+	return relabelAll(moved.Data(), t.Arrow())
+}
+
+func relabelAll(data arrow.ArrayData, t arrow.DataType) arrow.Array {
+	var children []arrow.ArrayData
+	for i, child := range data.Children() {
+		converted := relabelAll(child, t.(arrow.NestedType).Fields()[i].Type)
+		defer converted.Release()
+		children = append(children, converted.Data())
+	}
+	return relabel(data, t, children...)
+}
+
+// WithTimestamps returns t with another kind for its local times and instants, at any depth.
+func WithTimestamps(t record.Type, kind record.Kind) record.Type {
+	if t.Kind == record.Timestamp || t.Kind == record.TimestampTZ {
+		t.Kind = kind
+	}
+	if t.Key != nil {
+		t.Key = new(WithTimestamps(*t.Key, kind))
+	}
+	if t.Elem != nil {
+		t.Elem = new(WithTimestamps(*t.Elem, kind))
+	}
+	t.Fields = slices.Clone(t.Fields)
+	for i, f := range t.Fields {
+		t.Fields[i].Type = WithTimestamps(f.Type, kind)
+	}
+	return t
+}
+
 // zeroDate is MySQL's 0000-00-00 00:00:00 in seconds since 1970. It is the same in every zone.
 var zeroDate = time.Date(0, 0, 0, 0, 0, 0, 0, time.UTC).Unix()
 

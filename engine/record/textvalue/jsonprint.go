@@ -1,6 +1,7 @@
 package textvalue
 
 import (
+	"bytes"
 	"encoding/base64"
 	"encoding/binary"
 	"math"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
+	"github.com/apache/arrow-go/v18/arrow/decimal128"
 
 	"seikan/engine/record"
 )
@@ -43,6 +45,9 @@ func AppendJSONAs(dst []byte, t record.Type, col arrow.Array, row int, o Options
 	case record.Double:
 		return appendJSONFloat(dst, col.(*array.Float64).Value(row), 64)
 	case record.Decimal:
+		if o.Stripped {
+			return appendStripped(dst, col.(*array.Decimal128).Value(row), t.Scale)
+		}
 		return AppendDecimal(dst, col.(*array.Decimal128).Value(row), t.Scale)
 	case record.Bytes, record.BinaryVector, record.Float16Vector, record.BFloat16Vector:
 		dst = base64.StdEncoding.AppendEncode(append(dst, '"'), col.(*array.Binary).Value(row))
@@ -118,6 +123,34 @@ func appendJSONMap(dst []byte, t record.Type, m *array.Map, row int, o Options) 
 		dst = AppendJSONAs(append(dst, ':'), elemType(t), items, int(i), o)
 	}
 	return append(dst, '}')
+}
+
+// appendStripped follows BigDecimal.toString, which uses an exponent for a negative scale and below 0.000001.
+func appendStripped(dst []byte, unscaled decimal128.Num, scale int) []byte {
+	if unscaled.Sign() == 0 {
+		return append(dst, '0')
+	}
+	var buffer [40]byte
+	all := AppendDecimal(buffer[:0], unscaled.Abs(), 0)
+	digits := bytes.TrimRight(all, "0")
+	zeros := len(all) - len(digits)
+	exponent := len(all) - 1 - scale
+	if zeros <= scale && exponent >= -6 {
+		dst = AppendDecimal(dst, unscaled, scale)
+		return bytes.TrimSuffix(dst[:len(dst)-zeros], []byte("."))
+	}
+	if unscaled.Sign() < 0 {
+		dst = append(dst, '-')
+	}
+	dst = append(dst, digits[0])
+	if len(digits) > 1 {
+		dst = append(append(dst, '.'), digits[1:]...)
+	}
+	dst = append(dst, 'E')
+	if exponent > 0 {
+		dst = append(dst, '+')
+	}
+	return AppendInt(dst, int64(exponent))
 }
 
 func appendJSONFloat(dst []byte, f float64, size int) []byte {

@@ -37,6 +37,8 @@ type Options struct {
 	Time     TimeFormat
 	Nested   Nesting
 	Base64   bool // BYTES as Base64 (RFC 4648, with padding), as always inside JSON
+	// Stripped writes the decimals of JSON as Java does without their trailing zeros: 100.5 and 1.2E+3.
+	Stripped bool
 
 	patterns *patterns        // take precedence over Date, DateTime and Time
 	numbers  *notation        // only for parsing; nil means the usual one

@@ -292,6 +292,7 @@ func (c *Coordinator) putManifest(ctx context.Context, d Store) (Ref, error) {
 	m.Owner = c.Origin.Owner
 	m.Dialect = c.Origin.Dialect
 	m.NativeTypes = c.Origin.NativeTypes
+	m.SeaTunnelZone = c.Origin.SeaTunnelZone
 	m.Definition = c.Origin.Definition
 	m.FileDigest = c.Origin.FileDigest
 	m.Sealed = c.Sealer.Active()

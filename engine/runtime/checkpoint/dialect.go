@@ -18,7 +18,8 @@ const (
 	TypesDialect Dialect = 2
 	// KeysDialect, of release 0.3.0, changed the default keys and upserts of sinks.
 	KeysDialect Dialect = 3
-	// DriftDialect, of release 0.5.0, compares a table of a mirror after a change has found no row.
+	// DriftDialect, of release 0.5.0, compares a table of a mirror after a change has found no row, and has
+	// release.SeaTunnelForms.
 	DriftDialect Dialect = 4
 )
 
@@ -26,7 +27,7 @@ const (
 func (d Dialect) OldDefaults() bool { return d < KeysDialect }
 
 // WithSavedRules returns job with the rules of the checkpoints from which it continues: the oldest of their dialects,
-// and their types. Without checkpoints, the newest dialect and the job file apply.
+// their types and their forms. Without checkpoints, the newest dialect and the job file apply.
 func WithSavedRules(ctx context.Context, jobs *state.Jobs, blobs storage.Store, job plugin.Job) (plugin.Job, error) {
 	manifests, err := NewestManifests(ctx, jobs, blobs, job.ID)
 	if err != nil {
@@ -37,9 +38,10 @@ func WithSavedRules(ctx context.Context, jobs *state.Jobs, blobs storage.Store, 
 		oldest = min(oldest, m.Dialect)
 		job.NativeTypes = m.NativeTypes // the same in all pipelines
 		job.KeepsTypes = true
+		job.Compatibility = plugin.StoredCompatibility(m.SeaTunnelZone)
 	}
 	job.OldTypes = oldest < TypesDialect
 	job.OldDefaults = oldest.OldDefaults()
-	job.Unwatched = oldest < DriftDialect
+	job.OldForms = oldest < DriftDialect
 	return job, nil
 }

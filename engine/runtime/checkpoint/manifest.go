@@ -45,6 +45,8 @@ type Manifest struct {
 	Dialect  Dialect          `json:"dialect,omitempty"`
 	// NativeTypes is plugin.Job.NativeTypes of the first run.
 	NativeTypes bool `json:"native_types,omitempty"`
+	// SeaTunnelZone is the name of plugin.Job.SeaTunnelZone in the first run, or "".
+	SeaTunnelZone string `json:"seatunnel_zone,omitempty"`
 	// Definition is the encoded change.Version of the pipeline that wrote the checkpoint. Releases before 0.3.0 ignore it.
 	Definition []byte `json:"definition,omitempty"`
 	// DefinitionBlob holds Definition, if not nil. Newest and NewestManifests read it.

@@ -169,6 +169,8 @@ type PlanSummary struct {
 	Overwrites []string `json:"overwrites,omitempty"`
 	// Ledgers are the sink plugins that store the positions of their rows in their target.
 	Ledgers []string `json:"ledgers,omitempty"`
+	// SeaTunnelZone is the name of plugin.Job.SeaTunnelZone for all tasks of the run, or "".
+	SeaTunnelZone string `json:"seatunnel_zone,omitempty"`
 	// OldestRelease is plugin.Job.OldestRelease for all tasks of the run. Masters up to 0.2.0 record none.
 	OldestRelease string `json:"oldest_release,omitempty"`
 	// LocalRelease is the release that has started a run of local mode. Releases before 0.5.0 leave it empty.

@@ -28,6 +28,7 @@ func Summarize(p *plan.Plan) *PlanSummary {
 		Flows:               p.Flows(),
 		Delivery:            deliveryOf(p),
 		DeliveryReason:      deliveryReasonOf(p),
+		SeaTunnelZone:       p.Env.SeaTunnelZone(),
 		OldestRelease:       p.OldestRelease,
 		Overwrites:          pluginsOf(p, func(s *plan.SinkNode) bool { return s.Overwrites }),
 		Ledgers:             pluginsOf(p, func(s *plan.SinkNode) bool { return s.Guarantee == plugin.Ledger }),

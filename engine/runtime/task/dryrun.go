@@ -3,6 +3,7 @@ package task
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
@@ -162,6 +163,9 @@ func diagnose(s *plan.SinkNode, t plan.SinkTable, err error, certain bool) conf.
 	found.AddErr(t.Options.Pos(), err)
 	problem := found[0]
 	problem.Warning = warning
+	if !certain {
+		problem.Cause = fmt.Errorf("%w", err) // comparable, whatever err is
+	}
 	problem.Plugin = "sink/" + s.Factory.Spec.Name
 	if solvable, ok := errors.AsType[readiness.Solvable](err); ok {
 		problem.Statement = strings.Join(solvable.Statements, "; ")

@@ -37,17 +37,22 @@ type reader struct {
 }
 
 func (s *source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, error) {
+	var records *changelog.Records
+	if s.records != nil {
+		records = new(*s.records)
+	}
+	if s.spelling != nil {
+		if err := s.spelling.applyTo(ctx, task, records); err != nil {
+			return nil, err
+		}
+	}
 	snapshot, err := s.capture.Reader(ctx, task)
 	if err != nil {
 		return nil, err
 	}
-	r := &reader{source: s, task: task, snapshot: snapshot, tables: map[string]*record.Schema{}}
+	r := &reader{source: s, task: task, snapshot: snapshot, records: records, tables: map[string]*record.Schema{}}
 	for _, t := range s.visible {
 		r.tables[t.Table()] = t
-	}
-	if s.records != nil {
-		own := *s.records
-		r.records = &own
 	}
 	return r, nil
 }

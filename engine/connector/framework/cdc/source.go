@@ -51,6 +51,8 @@ type Config struct {
 	Reads func(ctx context.Context) []plugin.Dataset
 	// Rules is the result of plugin.UnloggedSource.UnloggedRules.
 	Rules []plugin.UnloggedRule
+	// Spelling is the result of NewSpelling. It may be nil.
+	Spelling *Spelling
 	// Earlier is plugin.Job.OldDefaults. Only a CascadingLog needs it.
 	Earlier bool
 }
@@ -76,8 +78,9 @@ type source struct {
 
 	planned         map[string]*record.Schema // the tables of capture
 	visible         []*record.Schema          // the same without excluded columns
-	records         *changelog.Records        // nil if the rows stay as they are
-	partial         []string                  // the tables whose updates may leave out values
+	spelling        *Spelling
+	records         *changelog.Records // nil if the rows stay as they are
+	partial         []string           // the tables whose updates may leave out values
 	mirror          bool
 	followsKeyless  bool // see reload.go
 	swaps           bool // see swap.go
@@ -107,6 +110,7 @@ func NewSource(c Config) plugin.Source {
 		reads:           c.Reads,
 		entries:         entriesByTable(c.Options),
 		unlogged:        c.Rules,
+		spelling:        c.Spelling,
 		earlier:         c.Earlier,
 		planned:         byName(c.Capture.Tables()),
 		mirror:          c.Mirror,

@@ -17,7 +17,11 @@ import (
 	"seikan/engine/plugin"
 )
 
-func (s *sink) Committer(_ context.Context, task plugin.Task) (plugin.Committer, error) {
+func (s *sink) Committer(ctx context.Context, task plugin.Task) (plugin.Committer, error) {
+	s, err := s.withDecidedSwitches(ctx, task)
+	if err != nil {
+		return nil, err
+	}
 	return &committer{sink: s, task: task}, nil
 }
 

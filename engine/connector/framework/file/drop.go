@@ -26,6 +26,10 @@ func (s *sink) FindDrop(ctx context.Context, column string) (plugin.Drop, error)
 	if column != "" {
 		return plugin.Drop{}, retry.Permanent(errors.New("a column cannot be removed from files that are written"))
 	}
+	s, err := s.asStored(ctx)
+	if err != nil {
+		return plugin.Drop{}, err
+	}
 	if s.format.Name() == binaryFormat || named(s.opts) || strings.Contains(s.naming.expression, "/") {
 		return plugin.Drop{}, retry.Permanent(errors.New("the names of the files do not tell which of them the job has written"))
 	}

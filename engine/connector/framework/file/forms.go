@@ -1,6 +1,7 @@
 package file
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -8,8 +9,10 @@ import (
 	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
-	"github.com/apache/arrow-go/v18/arrow/array"
 
+	jsonformat "seikan/engine/format/json"
+	"seikan/engine/format/parquet"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -37,6 +40,8 @@ func (s *sink) forms(c record.Column) (compatible, native record.Column) {
 		return compatible, native
 	}
 	switch rule, _ := s.types.Rule(c, true); {
+	case s.normalizes(c):
+		native.Type = fit.WithTimestamps(c.Type, record.TimestampTZ)
 	case rule.Native:
 		native.Content = c.Content
 	case c.Type.Kind == record.Timestamp && typemap.WantsInstants(c):
@@ -47,11 +52,29 @@ func (s *sink) forms(c record.Column) (compatible, native record.Column) {
 	return compatible, native
 }
 
+// normalizes reports whether the local times of a column become instants in new files, as SeaTunnel writes them.
+func (s *sink) normalizes(c record.Column) bool {
+	return s.zone != nil && s.format.Name() == "parquet" && c.Type.Contains(record.Timestamp) && !c.Type.Contains(record.TimestampTZ)
+}
+
+// writtenFormat returns the format with what SeaTunnel's forms change in it.
+func (s *sink) writtenFormat() plugin.Format {
+	staysLocal := func(c record.Column) bool { return s.normalizes(c) && !s.chosen[c.Name] }
+	switch {
+	case s.zone == nil:
+	case s.format.Name() == "parquet" && !slices.ContainsFunc(s.schema.Columns, staysLocal):
+		return parquet.Format{WriterZone: s.zone.String()} // the type int96 does not show it
+	case s.format.Name() == "json":
+		return jsonformat.Format{Stripped: true}
+	}
+	return s.format
+}
+
 // twoFormed returns the columns of the files that have two forms.
 func (s *sink) twoFormed() []record.Column {
 	return slices.DeleteFunc(slices.Clone(s.schema.Columns), func(c record.Column) bool {
 		compatible, native := s.forms(c)
-		return compatible.Content == native.Content && compatible.Type.Kind == native.Type.Kind
+		return compatible.Content == native.Content && compatible.Type.Equal(native.Type)
 	})
 }
 
@@ -73,9 +96,10 @@ func (s *sink) withForms(chosen nativeColumns) (*sink, error) {
 		}
 	}
 	out.written = s.schema.WithColumns(columns)
-	writing := s.format.Writing
+	format := out.writtenFormat()
+	writing := format.Writing
 	if slices.ContainsFunc(columns, func(c record.Column) bool { return c.Content != "" }) {
-		writing = s.format.(nativeFormat).NativeWriting // only such a format has native rules
+		writing = format.(nativeFormat).NativeWriting // only such a format has native rules
 	}
 	var err error
 	out.writing, err = writing(s.opts, out.written)
@@ -84,7 +108,7 @@ func (s *sink) withForms(chosen nativeColumns) (*sink, error) {
 
 // keepsForm reports whether column i of the files is written as it arrives.
 func (s *sink) keepsForm(i int) bool {
-	return s.schema.Columns[i].Type.Kind == s.written.Columns[i].Type.Kind
+	return s.schema.Columns[i].Type.Equal(s.written.Columns[i].Type)
 }
 
 // convert returns the values of column i of the files in the form in which they are written. The caller releases them.
@@ -94,15 +118,11 @@ func (s *sink) convert(i int, values arrow.Array) arrow.Array {
 		values.Retain()
 		return values
 	}
-	from, to := in.Zone, time.UTC
+	from, to := cmp.Or(in.Zone, s.zone), time.UTC
 	if out.Kind == record.Timestamp {
 		from, to = time.UTC, in.LocalZone
 	}
-	moved := fit.Rezone(values, from, to)
-	defer moved.Release()
-	data := array.NewData(out.Arrow(), moved.Len(), moved.Data().Buffers(), nil, moved.NullN(), moved.Data().Offset())
-	defer data.Release()
-	return array.MakeFromData(data)
+	return fit.RezoneAs(values, from, to, out)
 }
 
 // formsNote returns the key of the note with the nativeColumns.
@@ -118,6 +138,7 @@ func (s *sink) decideForms(ctx context.Context, task plugin.Task) error {
 		return err
 	}
 	decided.reportLosses(task)
+	decided.warnOfKeptTimes(task)
 	if len(chosen) == 0 || task.Notes == nil {
 		return ctx.Err()
 	}
@@ -126,6 +147,25 @@ func (s *sink) decideForms(ctx context.Context, task plugin.Task) error {
 		return err
 	}
 	return task.Notes.Set(ctx, s.formsNote(), string(text))
+}
+
+// warnOfKeptTimes names the columns that do not get SeaTunnel's form, although the job asks for it.
+func (s *sink) warnOfKeptTimes(task plugin.Task) {
+	for _, c := range s.twoFormed() {
+		if s.zone != nil && c.Content == "" && s.chosen[c.Name] != s.normalizes(c) {
+			warn(task, advice.Errorf("column %s keeps the form of the times in %s; for SeaTunnel's, choose an empty directory",
+				advice.Column(c.Name), advice.Place(s.dir)))
+		}
+	}
+}
+
+// warn shows a warning in the log of a run, or in the result of a check.
+func warn(task plugin.Task, warning error) {
+	if task.DryRun {
+		task.Doubt(warning)
+		return
+	}
+	advice.Warn(task.Log, warning)
 }
 
 // decidedForms returns what decideForms has chosen. A job that an earlier release began has chosen nothing.

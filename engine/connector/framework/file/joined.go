@@ -28,6 +28,10 @@ type joined []*sink
 func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.Writer, error) {
 	m := &joinedWriter{budget: newBudget(len(j)), background: context.WithoutCancel(ctx)}
 	for i, s := range j {
+		s, err := s.withDecidedSwitches(ctx, task)
+		if err != nil {
+			return nil, err
+		}
 		w, err := s.newWriter(task, m.budget, states[i])
 		if err != nil {
 			return nil, err

@@ -21,7 +21,7 @@ type naming struct {
 	single     bool
 }
 
-func newNaming(opts *option.Values, extension string, single bool) (naming, error) {
+func newNaming(opts *option.Values, extension string, single, custom bool) (naming, error) {
 	n := naming{expression: transactionVar, extension: extension, single: single}
 	if ext := opts.String("filename_extension"); ext != "" {
 		n.extension = "." + strings.TrimPrefix(ext, ".")
@@ -33,7 +33,7 @@ func newNaming(opts *option.Values, extension string, single bool) (naming, erro
 		n.expression = opts.String(fileName.Key)
 		return n, nil
 	}
-	if !opts.Bool("custom_filename") {
+	if !custom {
 		return n, nil
 	}
 	n.expression = opts.String("file_name_expression")

@@ -34,19 +34,27 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
+	s, err := s.asStored(ctx)
+	if err != nil {
+		return plugin.ReadBackConfig{}, err
+	}
 	stored, err := s.withForms(s.chooseForms(ctx, slog.New(slog.DiscardHandler)))
 	if err != nil {
 		return plugin.ReadBackConfig{}, err
 	}
 	block := s.sourceBlock(opts, stored.written.Columns)
-	if s.format.Name() == "parquet" && stored.restoresInstants() {
+	if s.format.Name() == "parquet" && s.zone == nil && stored.restoresInstants() {
 		block.Put(textvalue.StrictnessOption.Key, textvalue.Exact.String()) // otherwise they are read as local times
 	}
 	name := "directory " + s.dir
 	if s.writesOneFile() {
 		name = "file " + strings.TrimSuffix(s.dir, "/") + "/" + s.naming.numbered(s.naming.expression, 0, "")
 	}
-	return plugin.ReadBackConfig{Plugin: s.connector.Name, Name: name, Block: block}, nil
+	config := plugin.ReadBackConfig{Plugin: s.connector.Name, Name: name, Block: block}
+	if s.format.Name() == "parquet" {
+		config.Zone = s.zone // in which the source shows the instants
+	}
+	return config, nil
 }
 
 var _ plugin.ZoneKeeper = (*sink)(nil)

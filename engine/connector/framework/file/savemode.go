@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"strings"
+	"sync"
 
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -20,7 +21,7 @@ func saveModeOptions() (schema, data option.Option) {
 	data = savemode.DataOption()
 	data.Group = option.Writing
 	data.Doc = "What to do with existing files in `path`. DROP_DATA replaces them when the job publishes its first files, " +
-		"with `have_partition = true` only in the partitions that the job writes. " +
+		"with `partition_by` only in the partitions that the job writes. " +
 		"ERROR_WHEN_DATA_EXISTS stops the job before it starts."
 	return schema, data
 }
@@ -30,13 +31,21 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 	if task.DryRun && !s.isChecked() {
 		return nil
 	}
+	s, err := s.decideSwitches(ctx, task)
+	if err != nil {
+		return err
+	}
 	if err := s.applySaveModes(ctx, task); err != nil {
 		return err
 	}
 	if err := s.decideSpelling(ctx, task); err != nil {
 		return err
 	}
-	return s.decideForms(ctx, task)
+	if err := s.decideForms(ctx, task); err != nil || s.records == nil {
+		return err
+	}
+	sample := sync.OnceValues(func() ([]byte, error) { return s.sampleText(ctx) })
+	return s.records.FollowTarget(ctx, task, func(string) ([]byte, error) { return sample() })
 }
 
 // isChecked reports whether a check examines the directory. A SeaTunnel job can be checked without its file server, unless the

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"seikan/engine/format/binary"
 	"seikan/engine/format/compress"
@@ -31,11 +32,15 @@ type sink struct {
 	writing          plugin.FileWriting
 	codec            compress.Codec // compresses whole files
 	naming           naming
-	layout           *layout        // nil if there are no partitions
-	columns          []int          // of the table, in file order
-	schema           *record.Schema // of the file, as the input has its columns
-	written          *record.Schema // the same columns in their forms, see withForms
-	types            *typemap.Table // of the format; nil if it has none, or a catalog decides
+	implied          []string // the switches that other options turn on, see implied.go
+	input            *record.Schema
+	zone             *time.Location      // plugin.Job.SeaTunnelZone
+	records          plugin.RecordSource // may be nil
+	layout           *layout             // nil if there are no partitions
+	columns          []int               // of the table, in file order
+	schema           *record.Schema      // of the file, as the input has its columns
+	written          *record.Schema      // the same columns in their forms, see withForms
+	types            *typemap.Table      // of the format; nil if it has none, or a catalog decides
 	chosen           nativeColumns
 	native           bool // env.types
 	guardsTables     bool // see tablefolder.go
@@ -59,10 +64,13 @@ type sink struct {
 	others           []string // directories of other sinks below dir
 }
 
-func (c Connector) newSink(table *record.Schema, opts *option.Values) (*sink, error) {
+func (c Connector) newSink(job plugin.Job, table *record.Schema, opts *option.Values) (*sink, error) {
 	s := &sink{warned: new(plugin.WarnOnce), listable: new(sync.Once), connector: c, opts: opts, format: findFormat(opts.String("file_format_type")),
 		direct: c.publishesDirectly(opts), batchSize: opts.Int("batch_size"),
 		single: opts.Bool("single_file_mode") || named(opts), createEmpty: opts.Bool("create_empty_file_when_no_data")}
+	s.input = table
+	s.zone = job.SeaTunnelZone
+	s.records = plugin.ResolveSource(job.Origin).RecordSource
 	s.modes = savemode.Read(opts)
 	if err := s.chooseDirectories(); err != nil {
 		return nil, err
@@ -72,27 +80,40 @@ func (c Connector) newSink(table *record.Schema, opts *option.Values) (*sink, er
 		return nil, err
 	}
 	ignoreOthers(opts, s.format, plugin.Format.WriteOptions)
-	if s.format.Name() == binaryFormat {
-		ignoreForBinary(opts)
-	}
 	var err error
 	if s.codec, err = codecOf(opts, s.format, own, compress.WriteOption()); err != nil {
 		return nil, err
 	}
-	if err := s.choose(table); err != nil {
-		return nil, err
-	}
 	s.types = typesOf(s.format, opts)
-	if s, err = s.withForms(nil); err != nil {
-		return nil, err
-	}
-	if s.format.Name() == binaryFormat && !opts.Bool("custom_filename") {
-		s.naming = naming{} // the rows contain the file names
-	} else if s.naming, err = newNaming(opts, s.codec.Suffix+s.writing.Extension(), s.single); err != nil {
+	if s, err = s.arranged(); err != nil {
 		return nil, err
 	}
 	s.replaces = s.replacedByOptions()
-	return s, s.chooseScope()
+	if err := s.chooseScope(); err != nil {
+		return nil, err
+	}
+	s = s.implySwitches(job)
+	if s.binary() {
+		ignoreForBinary(opts)
+	}
+	return s, nil
+}
+
+// arranged returns the sink with its columns, directories and file names.
+func (s *sink) arranged() (*sink, error) {
+	if err := s.choose(s.input); err != nil {
+		return nil, err
+	}
+	out, err := s.withForms(nil)
+	if err != nil {
+		return nil, err
+	}
+	custom := s.isOn("custom_filename")
+	if s.binary() && !custom { // the rows contain the file names
+		return out, nil
+	}
+	out.naming, err = newNaming(s.opts, s.codec.Suffix+out.writing.Extension(), s.single, custom)
+	return out, err
 }
 
 // chooseDirectories reads path and tmp_path.
@@ -166,7 +187,7 @@ func (s *sink) choose(table *record.Schema) error {
 		if s.layout.columns[0] < 0 {
 			return s.opts.Problem("file_format_type", "a source with file_format_type = binary", "binary files need rows of data, relativePath and partIndex")
 		}
-	} else if s.opts.Bool("have_partition") {
+	} else if s.isOn("have_partition") {
 		var err error
 		if s.layout, err = newLayout(s.opts, table); err != nil {
 			return err

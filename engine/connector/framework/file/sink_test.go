@@ -143,6 +143,7 @@ func TestFileNames(t *testing.T) {
 	for _, c := range []struct{ options, want string }{
 		{"", `T_900000000000000001_[0-9a-f]{10}_7_0_1_0\.csv`},
 		{"file_name_expression = ignored", `T_.*_0\.csv`},
+		{"file_name_expression = alone\nis_enable_transaction = false", `alone.*_0\.csv`},
 		{"single_file_mode = true\nbatch_size = 1", `T_900000000000000001_[0-9a-f]{10}_7_0_1\.csv`},
 		{own + "fixed", `fixed_0\.csv`},
 		{own + "fixed\nsingle_file_mode = true", `fixed\.csv`},

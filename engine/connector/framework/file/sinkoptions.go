@@ -30,18 +30,18 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 	}, c.Options, {
 		fileName,
 		plainFolder,
-		{Key: "custom_filename", Group: option.Writing, Type: option.Bool, Default: false, Doc: "Whether to use `file_name_expression` and `filename_time_format`. If false, binary files keep the names that they have in the source."},
-		{Key: "file_name_expression", Group: option.Writing, Type: option.String, OnlyWith: "custom_filename = true", Placeholders: []string{"now", "uuid", "transactionId"}, Default: transactionVar, Doc: "Name of the files without part number and suffix. Variables: `${now}`, `${uuid}`, `${transactionId}`. If there is a file of this name, it stays and the new one gets the next free number."},
-		{Key: "filename_time_format", Group: option.Writing, Type: option.String, OnlyWith: "custom_filename = true", Default: "yyyy.MM.dd", Doc: "Java date pattern for `${now}`."},
+		{Key: "custom_filename", Group: option.Writing, Type: option.Bool, Default: false, Doc: "Use `file_name_expression` also for binary files, and in a directory whose files have the default names."},
+		{Key: "file_name_expression", Group: option.Writing, Type: option.String, Placeholders: []string{"now", "uuid", "transactionId"}, Default: transactionVar, Doc: "Name of the files without part number and suffix. Variables: `${now}`, `${uuid}`, `${transactionId}`. If there is a file of this name, it stays and the new one gets the next free number."},
+		{Key: "filename_time_format", Group: option.Writing, Type: option.String, Default: "yyyy.MM.dd", Doc: "Java date pattern for `${now}`."},
 		{Key: "filename_extension", Group: option.Writing, Type: option.String, Doc: "Extension of the files, such as `.dat`. Default: the extension of the format."},
 		{Key: "single_file_mode", Group: option.Writing, Type: option.Bool, Default: false, Doc: "Each writer writes one file, without a part number, and `batch_size` is ignored. With `parallelism = 1` and no checkpoints the job writes a single file."},
 		{Key: "create_empty_file_when_no_data", Group: option.Writing, Type: option.Bool, Default: false, Doc: "Write a file, with its header, even if there are no rows."},
-		{Key: "have_partition", Group: option.Writing, Main: true, Type: option.Bool, Default: false, Doc: "Whether to write rows to partition directories."},
-		{Key: "partition_by", Group: option.Writing, Main: true, Type: option.List, OnlyWith: "have_partition = true", Doc: "Columns that determine the directory of a row."},
-		{Key: "partition_dir_expression", Group: option.Writing, Type: option.String, OnlyWith: "have_partition = true", Placeholders: []string{"k*", "v*"}, Default: defaultPartition, Doc: "Name of the directory. `${k0}` is the name of the first partition column, `${v0}` its value in the row."},
-		{Key: "is_partition_field_write_in_file", Group: option.Writing, Type: option.Bool, OnlyWith: "have_partition = true", Default: false, Doc: "Whether to write the partition columns to the files, too."},
+		{Key: "have_partition", Group: option.Writing, Main: true, Type: option.Bool, Default: false, Doc: "Use `partition_by` also in a directory that has files without partitions."},
+		{Key: "partition_by", Group: option.Writing, Main: true, Type: option.List, Doc: "Columns that determine the directory of a row."},
+		{Key: "partition_dir_expression", Group: option.Writing, Type: option.String, Placeholders: []string{"k*", "v*"}, Default: defaultPartition, Doc: "Name of the directory. `${k0}` is the name of the first partition column, `${v0}` its value in the row."},
+		{Key: "is_partition_field_write_in_file", Group: option.Writing, Type: option.Bool, Default: false, Doc: "Whether to write the partition columns to the files, too."},
 		{Key: "sink_columns", Group: option.Writing, Type: option.List, Doc: "Columns to write, in this order. Default: all."},
-		{Key: "is_enable_transaction", Group: option.Writing, Type: option.Bool, OnlyWith: "custom_filename = true", Default: true, Doc: "Whether `file_name_expression` must contain `${transactionId}`. Files are committed the same way in either case."},
+		{Key: "is_enable_transaction", Group: option.Writing, Type: option.Bool, Default: true, Doc: "Whether `file_name_expression` must contain `${transactionId}`. Files are committed the same way in either case."},
 		{Key: "batch_size", Group: option.Writing, Type: option.Int, Default: int64(1_000_000), Min: 1, Max: math.MaxInt32, Doc: "Number of rows after which the next file is started."},
 		compress.WriteOption(),
 		{Key: compress.ArchiveOptionKey, Type: option.Enum, Default: "none", Choices: compress.ArchiveOption().Choices, NoEffect: "sinks write no archives.", Doc: "Archive format."},
@@ -76,13 +76,14 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 			}
 			return plugin.TwoPhaseCommit
 		},
-		Promises:   Promises,
-		Types:      formatTypes,
-		Prototype:  (*sink)(nil),
-		MultiTable: c.MultiTable,
-		Committer:  true,
+		TakesInstants: func(opts *option.Values) bool { return opts.String("file_format_type") == "parquet" },
+		Promises:      Promises,
+		Types:         formatTypes,
+		Prototype:     (*sink)(nil),
+		MultiTable:    c.MultiTable,
+		Committer:     true,
 		New: func(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
-			s, err := c.newSink(table, opts)
+			s, err := c.newSink(job, table, opts)
 			if err != nil {
 				return nil, err
 			}

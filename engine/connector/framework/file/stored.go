@@ -13,7 +13,9 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/format/columnar"
 	jsonformat "seikan/engine/format/json"
+	"seikan/engine/format/parquet"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -34,7 +36,7 @@ func (s *sink) chooseForms(ctx context.Context, log *slog.Logger) nativeColumns 
 	var open []record.Column
 	for _, c := range s.twoFormed() {
 		chosen[c.Name] = false
-		if compatible, native := s.forms(c); s.declare(compatible) != s.declare(native) {
+		if compatible, native := s.forms(c); s.declare(compatible) != s.declare(native) || s.normalizes(c) {
 			open = append(open, c)
 		}
 	}
@@ -60,7 +62,7 @@ func (s *sink) chooseForms(ctx context.Context, log *slog.Logger) nativeColumns 
 	}
 	for _, c := range open {
 		wanted := s.native || c.Type.Kind == record.TimestampTZ
-		chosen[c.Name] = wanted && certain && failure == nil
+		chosen[c.Name] = (wanted && certain && failure == nil) || s.normalizes(c)
 	}
 	return chosen
 }
@@ -85,7 +87,12 @@ func (s *sink) storedForms(ctx context.Context, info Info, columns []record.Colu
 	}
 	found = nativeColumns{}
 	for _, c := range columns {
-		if at := stored.Index(c.Name); at >= 0 {
+		switch at := stored.Index(c.Name); {
+		case at < 0:
+		case s.normalizes(c):
+			wasInstant := c.Zone == s.zone && s.types != parquet.Types // without the setting, int96 has it in UTC, too
+			found[c.Name] = wasInstant || slices.Contains(reading.(*columnar.Reading).StoredInstants(), c.Name)
+		default:
 			_, native := s.forms(c)
 			found[c.Name] = stored.Columns[at].Content == native.Content && stored.Columns[at].Type.Kind == native.Type.Kind
 		}

@@ -158,8 +158,11 @@ func (t *table) columns(ctx context.Context, run plugin.Job, opts *option.Values
 	if t.reading, err = t.format.Reading(opts, declared, wanted); err != nil {
 		return err
 	}
-	if r, ok := t.reading.(*columnar.Reading); ok && run.NativeTypes && !opts.Given(textvalue.StrictnessOption.Key) {
-		r.KeepInstants()
+	if r, ok := t.reading.(*columnar.Reading); ok && !opts.Given(textvalue.StrictnessOption.Key) {
+		r.ShowInstantsIn(run.SeaTunnelZone)
+		if run.NativeTypes {
+			r.KeepInstants()
+		}
 	}
 	files, done, err := t.inputs(ctx)
 	if err != nil {
@@ -259,3 +262,15 @@ func openError(path string, err error) error {
 }
 
 var noWildcards = advice.Define("path has no wildcards; name the directory and %s", advice.Set("file_filter_pattern", ""))
+
+var _ plugin.UTCSource = (*source)(nil)
+
+// StoredInstants implements plugin.UTCSource.
+func (s *source) StoredInstants(name string) []string {
+	for _, t := range s.tables {
+		if r, ok := t.reading.(*columnar.Reading); ok && t.schema.Table() == name {
+			return r.StoredInstants()
+		}
+	}
+	return nil
+}

@@ -60,6 +60,12 @@ func (s *sink) reportLosses(task plugin.Task) {
 		return
 	}
 	for i, c := range s.schema.Columns {
+		if s.normalizes(c) && s.chosen[c.Name] { // the job has asked for that
+			if shift, restored := fit.ShiftOf(c, c.Name, nil); restored {
+				shift.Report(task.Report, s.schema.Table(), s.dir)
+			}
+			continue
+		}
 		if s.types == json.Types && c.Sink == "" && c.Type.Kind == record.Array && c.Content == record.JSON {
 			task.ReportFor(s.schema.Table(), report.Difference{Code: report.TypePoorer, Column: c.Name,
 				Cause:  "the JSON values in an array are stored as strings in a JSON array",

@@ -92,6 +92,7 @@ func Parse(job plugin.Job, opts *option.Values, write bool) (Config, dialect.Dia
 		}
 		return c, nil, opts.Problem(key, err.Hint, "%s", err.Text)
 	}
+	c.AssumeZone(job)
 	if err := c.CheckLogin(job); err != nil {
 		return c, nil, opts.Problem("url", "", "%v", err)
 	}

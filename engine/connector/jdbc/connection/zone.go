@@ -4,6 +4,8 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -13,6 +15,19 @@ func (c Config) Zone() *time.Location {
 		return nil
 	}
 	return c.Target.SessionZone(true)
+}
+
+// AssumeZone gives a URL without a time zone the job's SeaTunnelZone, as JDBC drivers take that of the JVM.
+func (c *Config) AssumeZone(job plugin.Job) {
+	if c.Target != nil && c.Target.Zone == nil {
+		c.Target.Zone = job.SeaTunnelZone
+	}
+}
+
+// HasZonedSessions reports whether AssumeZone applies to the database of a sink.
+func HasZonedSessions(opts *option.Values) bool {
+	c, _, err := Parse(plugin.Job{}, opts, true)
+	return err == nil && c.Target != nil && c.Target.Zone == nil
 }
 
 // StoresInstants reports whether a column of the connection's database converts local times by the zone of the session.

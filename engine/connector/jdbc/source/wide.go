@@ -19,7 +19,8 @@ func askedWidening(job plugin.Job, d dialect.Dialect) widening {
 	return func(table *record.Schema, c record.Column) record.Column {
 		to, converted := conversionOf(job, table, c)
 		if n := d.Numeral(c); n != nil {
-			asked := job.ReadsNumeral != nil && job.ReadsNumeral(table.Path, c.Name)
+			isDecimalInSeaTunnel := job.SeaTunnelZone != nil && n.Precision == 0
+			asked := job.ReadsNumeral != nil && job.ReadsNumeral(table.Path, c.Name) && !isDecimalInSeaTunnel
 			kept := converted && (to.Type.Kind == record.String || to.Type.Kind == record.Decimal)
 			fits := c.Type.Precision < n.Precision && n.Precision <= job.TargetDigits
 			if asked || kept || fits {

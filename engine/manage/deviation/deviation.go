@@ -1,0 +1,192 @@
+// Package deviation has the list of the ways in which a job's output differs from SeaTunnel's, and finds those that apply to a job.
+// seikan check, the warnings of a run and the manual all use this list, and appliance/testbed/oracle tests it against SeaTunnel.
+//
+// Start reading at list.go. The package only looks at job files and plans; it must never connect to a system.
+package deviation
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// Entry is one kind of deviation.
+type Entry struct {
+	// ID names the entry in the manual and in JSON. It never changes.
+	ID string
+	// Case says what is affected, and the other two what each engine makes of it.
+	Case, SeaTunnel, Seikan string
+	// Remedy says how to get SeaTunnel's output, or else what to do.
+	Remedy string
+	// Minor indicates that consumers get the same values from ordinary rows.
+	Minor bool
+
+	zoned   bool                // the time zone causes it
+	applies func(step) bool     // by the options
+	columns func(step) []string // nil if the entry is about the whole step; otherwise, it needs one of them
+}
+
+// UseSetting is the Remedy of the entries that the setting compatibility removes.
+const UseSetting = "set compatibility = seatunnel"
+
+// Finding is an Entry that applies to a plugin of a job.
+type Finding struct {
+	*Entry
+	Table   string // "" if it applies to all tables
+	Columns []string
+}
+
+// InPlan returns the deviations of a planned job, in the order of List.
+func InPlan(p *plan.Plan) []Finding { return find(plannedSteps(p), List) }
+
+// InFile returns the deviations that the options alone show, for a job that cannot be planned.
+func InFile(f *job.File, installation plugin.Compatibility) []Finding {
+	env, _ := plan.ParseEnv(f.Env) // the caller reports its problems
+	installation.Forms = cmp.Or(env.Compatibility.Forms, installation.Forms)
+	return find(writtenSteps(f, machineOf(installation)), List)
+}
+
+func find(steps []step, entries []Entry) (found []Finding) {
+	for i := range entries {
+		e := &entries[i]
+		seen := map[string]bool{}
+		for _, s := range steps {
+			if (s.compatible && e.Remedy == UseSetting) || !e.applies(s) {
+				continue
+			}
+			f := Finding{Entry: e}
+			if e.columns != nil {
+				f.Table, f.Columns = s.table.Table(), e.columns(s)
+			}
+			if key := fmt.Sprint(f.Table, f.Columns); !seen[key] && (e.columns == nil || len(f.Columns) > 0) {
+				seen[key] = true
+				found = append(found, f)
+			}
+		}
+	}
+	return found
+}
+
+// Summary lists the columns that each remedy is for, with the IDs of their deviations.
+func Summary(findings []Finding) string {
+	var remedies, texts []string
+	groups := map[string][]Finding{}
+	ids := map[string][]string{}
+	for _, f := range findings {
+		if groups[f.Remedy] == nil {
+			remedies = append(remedies, f.Remedy)
+		}
+		groups[f.Remedy] = append(groups[f.Remedy], f)
+		ids[f.Remedy] = append(ids[f.Remedy], f.ID)
+	}
+	for _, remedy := range remedies {
+		texts = append(texts, fmt.Sprintf("%s (%s: %s)", places(groups[remedy], 6), strings.Join(slices.Compact(ids[remedy]), ", "), remedy))
+	}
+	return strings.Join(texts, "; ")
+}
+
+// places names the first of the columns of some findings, or their cases if they have none.
+func places(findings []Finding, most int) string {
+	tables := map[string]bool{"": true}
+	for _, f := range findings {
+		tables[f.Table] = true
+	}
+	var names []string
+	seen := map[string]bool{}
+	add := func(name string) {
+		if !seen[name] {
+			seen[name] = true
+			names = append(names, name)
+		}
+	}
+	for _, f := range findings {
+		if len(f.Columns) == 0 {
+			add(strings.ReplaceAll(f.Case, "`", ""))
+		}
+		for _, column := range f.Columns {
+			if hasSeveral := len(tables) > 2; hasSeveral && f.Table != "" {
+				column = f.Table + "." + column
+			}
+			add(column)
+		}
+	}
+	if len(names) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	}
+	return strings.Join(names, ", ")
+}
+
+// ErrOtherOutput is the Cause of the Warnings.
+var ErrOtherOutput = errors.New("the output differs from SeaTunnel's")
+
+// Warnings returns what a new run says about its deviations.
+func Warnings(p *plan.Plan) conf.Diagnostics {
+	switch {
+	case p.Env.Compatibility.Fixed:
+		return nil
+	case p.HandedOver:
+		return handoverWarnings(p)
+	}
+	return zoneWarning(p)
+}
+
+// handoverWarnings names all that changes in the middle of a target. A savepoint does not have SeaTunnel's time zone.
+func handoverWarnings(p *plan.Plan) (warnings conf.Diagnostics) {
+	warning := conf.Diagnostic{Warning: true, Cause: ErrOtherOutput}
+	if found := slices.DeleteFunc(InPlan(p), func(f Finding) bool { return f.Minor }); len(found) > 0 {
+		warning.Help = "seikan help deviations explains them"
+		warnings.Add(warning.Saying("the output after the handover differs from SeaTunnel's: %s", Summary(found)))
+	}
+	instants := Entry{
+		applies: func(s step) bool { return s.kind == source },
+		columns: where(func(c record.Column) bool { return c.Type.Contains(record.TimestampTZ) || c.Zone == p.SeaTunnelZone }),
+	}
+	if found := find(plannedSteps(p), []Entry{instants}); p.SeaTunnelZone != nil && len(found) > 0 {
+		warning.Help = "if it ran in another one, these values are shifted: stop the job, and copy again with TZ set to that zone"
+		warnings.Add(warning.Saying("the job assumes that SeaTunnel has written %s in the time zone %s", places(found, 20), p.Env.SeaTunnelZone()))
+	}
+	return warnings
+}
+
+// zoneWarning names the columns whose times depend on the setting compatibility. It is empty in UTC, and if the setting has a value.
+func zoneWarning(p *plan.Plan) conf.Diagnostics {
+	if p.Env.Compatibility.Forms != "" || machineOf(p.Env.Compatibility).in(time.UTC) {
+		return nil
+	}
+	found := find(plannedSteps(p), slices.DeleteFunc(slices.Clone(List), func(e Entry) bool { return !e.zoned }))
+	if len(found) == 0 {
+		return nil
+	}
+	warning := conf.Diagnostic{Warning: true, Cause: ErrOtherOutput,
+		Help: "for SeaTunnel's times, set compatibility = seatunnel in env, or in seatunnel.yaml under seatunnel.seikan; " +
+			"compatibility = seikan keeps UTC without this warning"}
+	return conf.Diagnostics{warning.Saying("the job uses UTC where SeaTunnel uses this machine's time zone, which can change %s", places(found, 20))}
+}
+
+// compared are the plugins whose output is tested against SeaTunnel's, and those that store nothing. All file connectors share
+// the formats of LocalFile.
+var compared = []string{"jdbc", "kafka", "mysql-cdc", "fakesource", "console", "assert",
+	"copy", "fieldmapper", "filter", "filterrowkind", "jsonpath", "replace", "split", "sql"}
+
+// NotCompared returns the plugins of a job about whose output List says nothing.
+func NotCompared(f *job.File) (names []string) {
+	for _, s := range writtenSteps(f, machine{}) {
+		isFiles := strings.HasSuffix(s.name, "file") && s.name != "clickhousefile"
+		switch {
+		case s.name == "jdbc" && s.database() == nil:
+			names = append(names, "Jdbc with this database")
+		case !isFiles && !slices.Contains(compared, s.name):
+			names = append(names, s.text("plugin_name"))
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(names)))
+}

@@ -1,0 +1,66 @@
+package jobs
+
+import (
+	"context"
+	"slices"
+
+	"seikan/db/state"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/deviation"
+	"seikan/engine/manage/submit"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/runtime/master"
+)
+
+// plannedCompatibility returns the choice of a planned run, and otherwise that of the installation.
+func (s *Service) plannedCompatibility(row state.Job) (plugin.Compatibility, error) {
+	if row.Shape == "" {
+		return s.Host.compatibility()
+	}
+	summary, err := master.ReadPlanSummary(row.Shape)
+	if err != nil {
+		return plugin.Compatibility{}, err
+	}
+	return plugin.StoredCompatibility(summary.SeaTunnelZone), nil
+}
+
+// lastCompatibility returns the choice of the last run of a job. It returns present if there is no such run, or if the file asks for
+// other forms.
+func (s *Service) lastCompatibility(ctx context.Context, file *job.File, same submit.Identity, present plugin.Compatibility) (plugin.Compatibility, error) {
+	if present.Fixed || s.State == nil || same == (submit.Identity{}) {
+		return present, nil
+	}
+	zone, ran, err := s.State.LastSeaTunnelZone(ctx, same.Name, same.File)
+	if err != nil || !ran {
+		return present, err
+	}
+	last := plugin.StoredCompatibility(zone)
+	env, _ := plan.ParseEnv(file.Env) // the plan reports its problems
+	if asked := env.Compatibility.Forms; env.NativeTypes || (asked != "" && asked != last.Forms) {
+		return present, nil
+	}
+	return last, nil
+}
+
+// buildRun is build for a run. A job that reads only what is new continues its last run, so it keeps that run's forms in common.
+func (s *Service) buildRun(ctx context.Context, file *job.File, same submit.Identity, common *plugin.Job) (*plan.Plan, error) {
+	p, err := s.build(ctx, file, *common)
+	if err != nil || !slices.ContainsFunc(p.Pipelines, readsOnlyNew) {
+		return p, err
+	}
+	last, err := s.lastCompatibility(ctx, file, same, common.Compatibility)
+	if err != nil || !last.Fixed || last.Zone == p.Env.SeaTunnelZone() {
+		return p, err
+	}
+	common.Compatibility = last
+	if p, err = s.build(ctx, file, *common); err != nil {
+		return nil, err
+	}
+	kept := conf.Diagnostic{Warning: true, Cause: deviation.ErrOtherOutput, Help: "to change that, copy all rows again under another job name"}
+	p.Warnings.Add(kept.Saying("the job adds to its earlier runs, so it keeps their time zone and compatibility = %s", last.Forms))
+	return p, nil
+}
+
+func readsOnlyNew(p *plan.Pipeline) bool { return p.Source.Source.Traits().OnlyNew }
