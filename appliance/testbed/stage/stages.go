@@ -39,7 +39,7 @@ var stages = map[string]stage{
 	"databases": {servers: []string{"postgres", "postgres17", "mysql", "mariadb", "sqlite", "pgbouncer", "toxiproxy"}, raced: connectors},
 	"cdc": {servers: []string{"postgres", "postgres17", "postgres18", "mysql", "mariadb", "toxiproxy"}, versions: []string{"mysql56"}, raced: connectors,
 		own: seeds.Plus([]string{"mongodb", "sftp"}, "wagtail", "php", "dovecot")},
-	"kafka": {servers: []string{"kafka", "apicurio", "postgres", "mysql", "toxiproxy"}, raced: connectors,
+	"kafka": {servers: []string{"kafka", "apicurio", "postgres", "mysql", "toxiproxy", "lakereaders"}, raced: connectors,
 		own: seeds.Plus(nil, "seatunnel")},
 	"files": {servers: []string{"s3", "azurite", "oss", "hdfs", "swift", "ftp", "sftp", "sqlite", "toxiproxy"}, raced: connectors,
 		unraced: objectStores, alone: []string{"seikan/appliance/testbed/endtoend"}},
