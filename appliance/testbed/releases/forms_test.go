@@ -20,12 +20,12 @@ import (
 func TestAFolderKeepsTheLayoutOfIgnoredOptions(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, testbed.At(t, sinceSwaps))
-	conf := s.write("job.conf", `source { FakeSource { schema { fields { id = int, day = string } }, rows = [{kind = INSERT, fields = [1, a]}] } }
+	conf := s.write("job.conf", `source { FakeSource { plugin_output = r, schema { fields { id = int, day = string } }, rows = [{kind = INSERT, fields = [1, a]}] } }
 sink {
-  LocalFile { path = "${top}/appended", tmp_path = tmp, partition_by = [day] }
-  LocalFile { path = "${top}/replaced", tmp_path = tmp, partition_by = [day], data_save_mode = DROP_DATA }
-  LocalFile { path = "${top}/named", tmp_path = tmp, file_name_expression = "${transactionId}_${now}", filename_time_format = yyyyMMdd }
-  LocalFile { path = "${top}/invalid", tmp_path = tmp, partition_by = [month] }
+  LocalFile { plugin_input = r, path = "${top}/appended", tmp_path = tmp, partition_by = [day] }
+  LocalFile { plugin_input = r, path = "${top}/replaced", tmp_path = tmp, partition_by = [day], data_save_mode = DROP_DATA }
+  LocalFile { plugin_input = r, path = "${top}/named", tmp_path = tmp, file_name_expression = "${transactionId}_${now}", filename_time_format = yyyyMMdd }
+  LocalFile { plugin_input = r, path = "${top}/invalid", tmp_path = tmp, partition_by = [month] }
 }`)
 	s.run("run", conf, "-i", "top=old")
 	s.program = testbed.Seikan(t)
