@@ -5,6 +5,7 @@ package releases
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -39,7 +40,9 @@ sink {
 		"old/appended/T_*": 3, "old/replaced/T_*": 1, "old/named/T_*": 3, "old/named/*_20??????_0.csv": 0, "old/*/day=a": 0,
 		"new/appended/day=a/T_*": 2, "new/replaced/day=a/T_*": 1, "new/named/*_20??????_0.csv": 2, "new/invalid/T_*": 2,
 	} {
-		if got := s.glob(pattern); len(got) != want {
+		got, err := filepath.Glob(s.path(pattern))
+		must(t, err)
+		if len(got) != want {
 			t.Errorf("%s matches %v, want %d files", pattern, got, want)
 		}
 	}
