@@ -4,12 +4,12 @@ import (
 	"sync"
 
 	"seikan/appliance/config"
-	"seikan/engine/connector/jdbc/bridge"
+	"seikan/engine/connector/framework/jvm"
 )
 
 // findDrivers makes jobs load JDBC drivers from a SEATUNNEL_HOME, or from the usual one if home is "".
 func (t *terminal) findDrivers(home string) {
-	bridge.SetHome(sync.OnceValue(func() string {
+	jvm.SetHome(sync.OnceValue(func() string {
 		cfg, _ := config.Load(config.Options{Role: config.Client, Home: home, Executable: t.executable()}) // its problems do not matter here
 		return cfg.Home
 	}))

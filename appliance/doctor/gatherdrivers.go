@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"seikan/engine/connector/jdbc/bridge"
+	"seikan/engine/connector/framework/jvm"
 )
 
 // Drivers are the facts about Java and the jars that it would load. Without jars, Java is not looked at.
@@ -22,7 +22,7 @@ type Drivers struct {
 }
 
 func driverFacts(ctx context.Context, home, unit string) (d Drivers) {
-	for _, path := range bridge.Jars(home) {
+	for _, path := range jvm.Jars(home) {
 		jar, err := zip.OpenReader(path)
 		if err != nil {
 			d.Unreadable = fmt.Errorf("%s: %w", filepath.Base(path), err)
@@ -36,7 +36,7 @@ func driverFacts(ctx context.Context, home, unit string) (d Drivers) {
 	if d.Names == nil {
 		return d
 	}
-	java, err := bridge.Java()
+	java, err := jvm.Java()
 	d.JavaError = err
 	if err == nil {
 		version, err := exec.CommandContext(ctx, java, "-version").CombinedOutput()

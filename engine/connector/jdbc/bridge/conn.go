@@ -8,10 +8,10 @@ import (
 	"fmt"
 	"net"
 	"strings"
-	"sync"
 	"syscall"
 	"time"
 
+	"seikan/engine/connector/framework/jvm"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/record"
 )
@@ -25,7 +25,7 @@ type Config struct {
 	JavaTime   bool              // the driver supports java.time
 	TypedNulls bool              // the driver must be asked for the type of a parameter that is null
 	// Tag chooses how a column is read.
-	Tag func(Column) Tag
+	Tag func(Column) jvm.Tag
 	// Setup prepares each new session.
 	Setup func(context.Context, *Conn) error
 	// Views answer queries that are not SQL, by their text.
@@ -65,13 +65,11 @@ func (e *Error) Is(target error) bool {
 type Conn struct {
 	Server Server
 
-	config    Config
-	jvm       *jvm
-	id        uint32
-	responses chan response
-	sending   sync.WaitGroup
-	lastUsed  time.Time
-	closed    bool
+	config   Config
+	shared   *sharedJVM
+	session  *jvm.Session
+	lastUsed time.Time
+	closed   bool
 }
 
 // Driver returns nil: there are no data source names.
@@ -89,7 +87,7 @@ func (c Config) Connect(ctx context.Context) (driver.Conn, error) {
 	}
 	r, err := conn.call(ctx, opConnect, nil, args...)
 	if err == nil {
-		conn.Server = Server{Version: oneLine(r.text()), Quote: r.text(), Catalog: r.text(), Schema: r.text(), Transactional: r.number() != 0}
+		conn.Server = Server{Version: oneLine(r.Text()), Quote: r.Text(), Catalog: r.Text(), Schema: r.Text(), Transactional: r.Number() != 0}
 		err = c.Setup(ctx, conn)
 	} else if e, ok := errors.AsType[*Error](err); ok && e.State == "IM003" {
 		err = missingDriver(c, e.Message)
@@ -106,36 +104,28 @@ func With(conn *sql.Conn, f func(*Conn) error) error {
 }
 
 // call sends args, followed by encoded values, and waits for the response. If ctx ends first, the session is aborted.
-func (c *Conn) call(ctx context.Context, op byte, encoded []byte, args ...any) (_ response, err error) {
+func (c *Conn) call(ctx context.Context, op byte, encoded []byte, args ...any) (jvm.Values, error) {
 	if c.closed {
 		return nil, net.ErrClosed
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	frame := append(make([]byte, headerSize), op)
-	for _, arg := range args {
-		if frame, err = appendValue(frame, arg); err != nil {
-			return nil, err
-		}
+	frame, err := jvm.NewFrame(op, args...)
+	if err != nil {
+		return nil, err
 	}
-	frame, c.lastUsed = append(frame, encoded...), time.Time{}
-	c.sending.Go(func() { c.jvm.send(c.id, frame) }) // the pipe to a stopped JVM blocks
-	select {
-	case r := <-c.responses:
-		op, r = r[0], r[1:]
-		if op == opFailed {
-			return nil, &Error{Message: oneLine(r.text()), State: r.text(), Code: r.number()}
-		}
-		c.lastUsed = time.Now()
-		return r, nil
-	case <-c.jvm.ended:
-		err = c.jvm.reason
-	case <-ctx.Done():
-		err = ctx.Err()
+	c.lastUsed = time.Time{}
+	op, r, err := c.session.Call(ctx, append(frame, encoded...))
+	if err != nil {
+		c.abort(true)
+		return nil, explainExit(err)
 	}
-	c.abort(true)
-	return nil, err
+	if op == opFailed {
+		return nil, &Error{Message: oneLine(r.Text()), State: r.Text(), Code: r.Number()}
+	}
+	c.lastUsed = time.Now()
+	return r, nil
 }
 
 func (c *Conn) abort(abandoned bool) {
@@ -143,11 +133,8 @@ func (c *Conn) abort(abandoned bool) {
 		return
 	}
 	c.closed = true
-	go func() {
-		c.sending.Wait()
-		c.jvm.send(c.id, append(make([]byte, headerSize), opAbort))
-	}()
-	c.jvm.leave(c.id, abandoned)
+	c.session.Close(opAbort)
+	c.shared.leave(abandoned)
 }
 
 // release frees something in the JVM. If that takes long, the session is aborted, which frees everything.
@@ -223,10 +210,10 @@ func (c *Conn) Metadata(ctx context.Context, kind string, path record.TablePath)
 	if err != nil {
 		return nil, fmt.Errorf("reading metadata (%s): %w", kind, err)
 	}
-	for width := r.number(); len(r) > 0; {
+	for width := r.Number(); len(r) > 0; {
 		row := make([]string, max(width, 24))
 		for i := range width {
-			row[i] = r.text()
+			row[i] = r.Text()
 		}
 		rows = append(rows, row)
 	}

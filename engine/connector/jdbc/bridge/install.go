@@ -4,63 +4,22 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io/fs"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 
+	"seikan/engine/connector/framework/jvm"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/lazyregexp"
 )
 
-var home atomic.Pointer[func() string]
-
-// SetHome tells how to find SEATUNNEL_HOME. By default, the environment has it.
-func SetHome(find func() string) { home.Store(&find) }
-
-func currentHome() string {
-	if find := home.Load(); find != nil {
-		return (*find)()
-	}
-	return os.Getenv("SEATUNNEL_HOME")
-}
-
 // Forced reports whether the node uses JDBC drivers even for PostgreSQL and MySQL.
 func Forced() bool { return os.Getenv("SEIKAN_JDBC_BRIDGE") == "always" }
 
-// Jars returns the only files from which drivers are loaded: those in lib and plugins/*/lib of a SEATUNNEL_HOME, which may be "".
-func Jars(home string) (paths []string) {
-	if home == "" {
-		return nil
-	}
-	for _, pattern := range []string{"lib/*.jar", "plugins/*/lib/*.jar"} {
-		names, _ := fs.Glob(os.DirFS(home), pattern) // the pattern is valid
-		for _, name := range names {
-			paths = append(paths, filepath.Join(home, name))
-		}
-	}
-	return paths
-}
-
-// Java returns the path of the program, or an error that says what to install.
-func Java() (string, error) {
-	name := "java"
-	if dir := os.Getenv("JAVA_HOME"); dir != "" {
-		name = filepath.Join(dir, "bin", name)
-	}
-	path, err := exec.LookPath(name)
-	if err != nil {
-		return "", fmt.Errorf("JDBC drivers need Java 8 or later, and %s was not found: install it on every node (Debian: apt install default-jre-headless), or set JAVA_HOME", name)
-	}
-	return path, nil
-}
-
 func missingDriver(c Config, reason string) error {
 	dir := "$SEATUNNEL_HOME/lib, and set that variable,"
-	if home := currentHome(); home != "" {
+	if home := jvm.Home(); home != "" {
 		dir = filepath.Join(home, "lib")
 	}
 	return dialect.SetupError{Err: fmt.Errorf("%s: check the URL, or copy %s to %s on every node", reason, cmp.Or(c.Jar, "the driver's jar"), dir)}

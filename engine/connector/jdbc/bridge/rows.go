@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 
+	"seikan/engine/connector/framework/jvm"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
@@ -23,12 +24,12 @@ type Column struct {
 // Rows is the result of a query. It must be closed before its session is used again.
 type Rows struct {
 	Described []Column
-	Tags      []Tag   // how the columns are read; they may be changed before the first row
-	Row       []Value // valid until the next call of Advance
+	Tags      []jvm.Tag   // how the columns are read; they may be changed before the first row
+	Row       []jvm.Value // valid until the next call of Advance
 
 	ctx  context.Context
 	conn *Conn // nil after the last page
-	page response
+	page jvm.Values
 }
 
 var (
@@ -37,8 +38,8 @@ var (
 )
 
 // Typed returns the placeholder for argument n of a query, counted from 1, which comes from Value.Plain and regains its type.
-func Typed(n int, tag Tag) string {
-	if tag != Decimal && tag < Date {
+func Typed(n int, tag jvm.Tag) string {
+	if tag != jvm.Decimal && tag < jvm.Date {
 		return "?"
 	}
 	return fmt.Sprintf("?/*seikan:%d:%c*/", n, tag)
@@ -55,10 +56,10 @@ func (c *Conn) QueryContext(ctx context.Context, text string, args []driver.Name
 		all, err := view(ctx, c)
 		rows := &Rows{}
 		for _, row := range all {
-			rows.Row = make([]Value, len(row))
+			rows.Row = make([]jvm.Value, len(row))
 			for _, field := range row {
 				if err == nil {
-					rows.page, err = appendValue(rows.page, field)
+					rows.page, err = jvm.Append(rows.page, field)
 				}
 			}
 		}
@@ -77,7 +78,7 @@ func (c *Conn) Select(ctx context.Context, text string, args ...any) (_ *Rows, e
 	for _, m := range typeMark.FindAllStringSubmatch(text, -1) {
 		if n, _ := strconv.Atoi(m[1]); 0 < n && n <= len(args) {
 			if plain, ok := args[n-1].(string); ok {
-				args[n-1] = parse(Tag(m[2][0]), plain)
+				args[n-1] = jvm.Parse(jvm.Tag(m[2][0]), plain)
 			}
 		}
 	}
@@ -91,11 +92,11 @@ func (c *Conn) Select(ctx context.Context, text string, args ...any) (_ *Rows, e
 	}
 	rows := &Rows{ctx: ctx, conn: c}
 	for len(r) > 0 {
-		column := Column{Name: r.text(), TypeName: r.text(), Type: r.number(), Precision: r.number(), Scale: r.number()}
+		column := Column{Name: r.Text(), TypeName: r.Text(), Type: r.Number(), Precision: r.Number(), Scale: r.Number()}
 		rows.Described = append(rows.Described, column)
 		rows.Tags = append(rows.Tags, c.config.Tag(column))
 	}
-	rows.Row = make([]Value, len(rows.Tags))
+	rows.Row = make([]jvm.Value, len(rows.Tags))
 	return rows, nil
 }
 
@@ -111,7 +112,7 @@ func (r *Rows) Advance() (err error) {
 		return io.EOF
 	}
 	for i := range r.Row {
-		r.Row[i] = r.page.next()
+		r.Row[i] = r.page.Next()
 	}
 	return nil
 }
@@ -123,7 +124,7 @@ func (r *Rows) Next(into []driver.Value) error {
 	}
 	for i, v := range r.Row {
 		into[i] = v.Plain()
-		if v.Tag == Invalid {
+		if v.Tag == jvm.Invalid {
 			return advice.Errorf("%w: %s", dialect.ErrUnreadable, advice.Server(v.Data))
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"database/sql/driver"
 	"errors"
 	"slices"
+
+	"seikan/engine/connector/framework/jvm"
 )
 
 // Step is SQL for one row.
@@ -97,7 +99,7 @@ func (s *Statement) run(ctx context.Context, step Step, rows [][]driver.NamedVal
 			if step.Arguments != nil {
 				i = step.Arguments[i]
 			}
-			if encoded, err = appendValue(encoded, row[i].Value); err != nil {
+			if encoded, err = jvm.Append(encoded, row[i].Value); err != nil {
 				return nil, err
 			}
 		}
@@ -109,7 +111,7 @@ func (s *Statement) run(ctx context.Context, step Step, rows [][]driver.NamedVal
 			return nil, err
 		}
 		for encoded = encoded[:0]; len(r) > 0; {
-			counts = append(counts, r.number())
+			counts = append(counts, r.Number())
 		}
 		if len(counts) != n+1 || slices.Contains(counts, executeFailed) {
 			return nil, &Error{Message: "the driver has not confirmed every row of a batch", State: "22000"} // they are written one by one

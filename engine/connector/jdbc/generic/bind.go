@@ -15,7 +15,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"seikan/engine/connector/jdbc/bridge"
+	"seikan/engine/connector/framework/jvm"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
@@ -35,13 +35,13 @@ func (d *database) bind(t record.Type) binder {
 	case plain != nil:
 		return plain
 	case t.Kind == record.Decimal:
-		return printed(t, bridge.Decimal)
+		return printed(t, jvm.Decimal)
 	case t.Kind != record.Float && t.Kind != record.Double && !t.Kind.Temporal():
-		return printed(t, bridge.String)
+		return printed(t, jvm.String)
 	}
 	tag, unit := tags[t.Kind], arrow.Microsecond
-	if tag == bridge.Instant && d.typeNames().instant == "" {
-		tag = bridge.Timestamp
+	if tag == jvm.Instant && d.typeNames().instant == "" {
+		tag = jvm.Timestamp
 	}
 	if t.Nanos() {
 		unit = arrow.Nanosecond
@@ -63,33 +63,33 @@ func (d *database) bind(t record.Type) binder {
 	}
 }
 
-func (d *database) floatValue(tag bridge.Tag, f float64) (driver.Value, error) {
+func (d *database) floatValue(tag jvm.Tag, f float64) (driver.Value, error) {
 	if !d.nonFinite && (math.IsNaN(f) || math.IsInf(f, 0)) {
 		return nil, advice.Errorf("%s cannot store %v", advice.Plain(d.name), advice.Value(f))
 	}
-	return bridge.Value{Tag: tag, Number: int64(math.Float64bits(f))}, nil
+	return jvm.Value{Tag: tag, Number: int64(math.Float64bits(f))}, nil
 }
 
-func (d *database) timeValue(tag bridge.Tag, at time.Time) (driver.Value, error) {
-	if !validYear(at.Unix()) || (tag == bridge.Time && at.Unix() >= secondsPerDay) {
+func (d *database) timeValue(tag jvm.Tag, at time.Time) (driver.Value, error) {
+	if !validYear(at.Unix()) || (tag == jvm.Time && at.Unix() >= secondsPerDay) {
 		return nil, advice.Errorf("the date or time is out of range")
 	}
 	if year, month, day := at.Date(); !d.javaTime && year == 1582 && month == time.October && 4 < day && day < 15 {
 		return nil, advice.Errorf("%s is invalid in the driver's calendar", advice.Value(at.Format(time.DateOnly)))
 	}
-	return bridge.Value{Tag: tag, Number: at.Unix(), Nanos: int32(at.Nanosecond())}, nil
+	return jvm.Value{Tag: tag, Number: at.Unix(), Nanos: int32(at.Nanosecond())}, nil
 }
 
 // printed passes the text of values as a string or as a decimal.
-func printed(t record.Type, tag bridge.Tag) binder {
+func printed(t record.Type, tag jvm.Tag) binder {
 	format := textvalue.Printer(t, textvalue.Options{})
 	return func(values arrow.Array) dialect.Cell {
 		return func(row int) (driver.Value, error) {
 			text := format(nil, values, row)
-			if tag == bridge.Decimal && t.Kind != record.Decimal && !decimalText.Match(text) {
+			if tag == jvm.Decimal && t.Kind != record.Decimal && !decimalText.Match(text) {
 				return nil, advice.Errorf("%.60q is not a decimal number", advice.Value(text))
 			}
-			return bridge.Value{Tag: tag, Data: text}, nil
+			return jvm.Value{Tag: tag, Data: text}, nil
 		}
 	}
 }
@@ -105,13 +105,13 @@ func (d *database) BindColumn(s *dialect.Target, i int) binder {
 	}
 	bind := d.bind(from)
 	switch tag := tagOf(*to); {
-	case from.Kind == to.Type.Kind, from.Kind.Integer() && tag == bridge.Integer, from.Kind == record.Null:
-	case (tag == bridge.Decimal || tag == bridge.Integer) && (from.Kind.Numeric() || from.Kind == record.String):
-		bind = printed(from, bridge.Decimal)
+	case from.Kind == to.Type.Kind, from.Kind.Integer() && tag == jvm.Integer, from.Kind == record.Null:
+	case (tag == jvm.Decimal || tag == jvm.Integer) && (from.Kind.Numeric() || from.Kind == record.String):
+		bind = printed(from, jvm.Decimal)
 		if d.product == duckDB {
 			bind = checked(bind, d.longNumberAsText)
 		}
-	case from.Kind.Numeric() && to.Type.Kind.Numeric(), from.Kind == record.Timestamp && tag == bridge.Date:
+	case from.Kind.Numeric() && to.Type.Kind.Numeric(), from.Kind == record.Timestamp && tag == jvm.Date:
 	default:
 		bind = d.converted(from, to)
 	}
@@ -134,7 +134,7 @@ func (d *database) BindColumn(s *dialect.Target, i int) binder {
 			return v, nil
 		})
 	case d.product == sqlServer && (name == "datetime" || name == "smalldatetime") && from.Kind != record.Null:
-		return checked(bind, func(v driver.Value) (driver.Value, error) { return coarseTime(v.(bridge.Value), name, note), nil })
+		return checked(bind, func(v driver.Value) (driver.Value, error) { return coarseTime(v.(jvm.Value), name, note), nil })
 	}
 	return bind
 }
@@ -142,9 +142,9 @@ func (d *database) BindColumn(s *dialect.Target, i int) binder {
 // longNumberAsText leaves a number to the database's parser if DuckDB's driver might bind it as null, for having too many digits,
 // or refuse it for its exponent.
 func (d *database) longNumberAsText(v driver.Value) (driver.Value, error) {
-	number := v.(bridge.Value)
+	number := v.(jvm.Value)
 	if len(number.Data) > d.types.maxDigits || bytes.ContainsAny(number.Data, "eE") {
-		number.Tag = bridge.String
+		number.Tag = jvm.String
 	}
 	return number, nil
 }
@@ -243,7 +243,7 @@ func (d *database) checkText(
 }
 
 // coarseTime returns a value for SQL Server's datetime or smalldatetime. Only as text does it compare equal to what is stored.
-func coarseTime(v bridge.Value, name string, note report.Reporter) string {
+func coarseTime(v jvm.Value, name string, note report.Reporter) string {
 	last := v.Nanos / 1e6 % 10
 	roundsMillis := last != 0 && last != 3 && last != 7
 	losesSeconds := name == "smalldatetime" && v.Number%60 != 0

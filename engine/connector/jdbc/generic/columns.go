@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/connector/framework/jvm"
 	"seikan/engine/connector/jdbc/bridge"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/record"
@@ -142,16 +143,16 @@ func (*database) Numeral(c record.Column) *record.Numeral {
 	return n
 }
 
-var tags = map[record.Kind]bridge.Tag{record.Boolean: bridge.Boolean, record.Float: bridge.Float, record.Double: bridge.Double, record.Decimal: bridge.Decimal,
-	record.Bytes: bridge.Bytes, record.Date: bridge.Date, record.Time: bridge.Time, record.Timestamp: bridge.Timestamp, record.TimestampTZ: bridge.Instant}
+var tags = map[record.Kind]jvm.Tag{record.Boolean: jvm.Boolean, record.Float: jvm.Float, record.Double: jvm.Double, record.Decimal: jvm.Decimal,
+	record.Bytes: jvm.Bytes, record.Date: jvm.Date, record.Time: jvm.Time, record.Timestamp: jvm.Timestamp, record.TimestampTZ: jvm.Instant}
 
 // tagOf returns the form in which the values of a column are exchanged.
-func tagOf(c record.Column) bridge.Tag {
+func tagOf(c record.Column) jvm.Tag {
 	switch {
 	case c.Numeral != nil:
-		return bridge.Decimal
+		return jvm.Decimal
 	case c.Type.Kind.Integer(), c.Type.Kind == record.Boolean && baseName(c.Source) == "number":
-		return bridge.Integer
+		return jvm.Integer
 	}
-	return cmp.Or(tags[c.Type.Kind], bridge.String)
+	return cmp.Or(tags[c.Type.Kind], jvm.String)
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 
+	"seikan/engine/connector/framework/jvm"
 	"seikan/engine/connector/jdbc/bridge"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
@@ -89,7 +90,7 @@ var untestedSQL = advice.Define("the SQL for this database has not been tested a
 func (d *database) Open(c dialect.Endpoint) (*sql.DB, error) {
 	o := d.options
 	config := bridge.Config{Job: o.Job, URL: c.URL, Class: cmp.Or(o.Class, d.class), Jar: d.jar, Properties: map[string]string{}, JavaTime: d.javaTime, TypedNulls: d.product == sqlServer,
-		Tag:   func(c bridge.Column) bridge.Tag { return tagOf(d.column(c)) },
+		Tag:   func(c bridge.Column) jvm.Tag { return tagOf(d.column(c)) },
 		Setup: func(ctx context.Context, conn *bridge.Conn) error { return d.prepare(ctx, conn, c.Write) },
 		Views: map[string]func(context.Context, *bridge.Conn) ([][]any, error){d.Tables(): d.listTables,
 			d.Version(): func(_ context.Context, conn *bridge.Conn) ([][]any, error) {

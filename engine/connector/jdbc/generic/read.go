@@ -12,6 +12,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/connector/framework/jvm"
 	"seikan/engine/connector/jdbc/bridge"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
@@ -25,7 +26,7 @@ type reader struct {
 	*bridge.Rows
 	schema *record.Schema
 	into   *array.RecordBuilder
-	cells  []func(*bridge.Value) bool
+	cells  []func(*jvm.Value) bool
 }
 
 func (d *database) ReadRows(ctx context.Context, conn *sql.Conn, statement string, args []any, schema *record.Schema, into *array.RecordBuilder) (dialect.RowReader, error) {
@@ -52,7 +53,7 @@ func (r *reader) Batch() arrow.RecordBatch    { return r.into.NewRecordBatch() }
 func (r *reader) Key(column int) driver.Value { return r.Row[column].Plain() }
 
 func (r *reader) Text(column int) string {
-	if r.Row[column].Tag == bridge.Invalid {
+	if r.Row[column].Tag == jvm.Invalid {
 		return "(unreadable)"
 	}
 	return (&dialect.ValueReader{Row: []driver.Value{r.Key(column)}}).Text(0)
@@ -62,20 +63,20 @@ func (r *reader) Add() (bytes int, wrong error) {
 	for i, add := range r.cells {
 		v := &r.Row[i]
 		bytes += 8 + len(v.Data)
-		if v.Tag != bridge.Null && v.Tag != bridge.Invalid && add(v) {
+		if v.Tag != jvm.Null && v.Tag != jvm.Invalid && add(v) {
 			continue
 		}
 		r.into.Field(i).AppendNull()
-		if v.Tag != bridge.Null && wrong == nil {
+		if v.Tag != jvm.Null && wrong == nil {
 			wrong = misfit(r.schema.Columns[i], v)
 		}
 	}
 	return bytes, wrong
 }
 
-func misfit(c record.Column, v *bridge.Value) error {
+func misfit(c record.Column, v *jvm.Value) error {
 	switch {
-	case v.Tag == bridge.Invalid:
+	case v.Tag == jvm.Invalid:
 		return advice.Errorf("column %s: %.200s; convert the column in a query", advice.Column(c.Name), advice.Server(v.Data))
 	case c.Type.Kind == record.Boolean:
 		return advice.Errorf("column %s: %d is not a BOOLEAN; %s",
@@ -98,16 +99,16 @@ func appendIf[T any](add func(T), v T, ok bool) bool {
 	return ok
 }
 
-func integerAppender[T int8 | int16 | int32 | int64](add func(T)) func(*bridge.Value) bool {
-	return func(v *bridge.Value) bool { return appendIf(add, T(v.Number), int64(T(v.Number)) == v.Number) }
+func integerAppender[T int8 | int16 | int32 | int64](add func(T)) func(*jvm.Value) bool {
+	return func(v *jvm.Value) bool { return appendIf(add, T(v.Number), int64(T(v.Number)) == v.Number) }
 }
 
 // appender returns a function that appends a value, or reports that the column's type cannot hold it.
-func appender(c record.Column, builder array.Builder) func(*bridge.Value) bool {
+func appender(c record.Column, builder array.Builder) func(*jvm.Value) bool {
 	t := c.Type
 	switch b := builder.(type) {
 	case *array.BooleanBuilder:
-		return func(v *bridge.Value) bool { return appendIf(b.Append, v.Number == 1, v.Number == 0 || v.Number == 1) }
+		return func(v *jvm.Value) bool { return appendIf(b.Append, v.Number == 1, v.Number == 0 || v.Number == 1) }
 	case *array.Int8Builder:
 		return integerAppender(b.Append)
 	case *array.Int16Builder:
@@ -117,28 +118,28 @@ func appender(c record.Column, builder array.Builder) func(*bridge.Value) bool {
 	case *array.Int64Builder:
 		return integerAppender(b.Append)
 	case *array.Float32Builder:
-		return func(v *bridge.Value) bool {
+		return func(v *jvm.Value) bool {
 			return appendIf(b.Append, float32(math.Float64frombits(uint64(v.Number))), true)
 		}
 	case *array.Float64Builder:
-		return func(v *bridge.Value) bool { return appendIf(b.Append, math.Float64frombits(uint64(v.Number)), true) }
+		return func(v *jvm.Value) bool { return appendIf(b.Append, math.Float64frombits(uint64(v.Number)), true) }
 	case *array.Decimal128Builder:
-		return func(v *bridge.Value) bool {
+		return func(v *jvm.Value) bool {
 			n, ok := textvalue.ParseDecimal(v.Data, t.Precision, t.Scale)
 			_, fraction, _ := bytes.Cut(v.Data, []byte("."))
 			return appendIf(b.Append, n, ok && len(bytes.TrimRight(fraction, "0")) <= t.Scale)
 		}
 	case *array.Date32Builder:
-		return func(v *bridge.Value) bool {
+		return func(v *jvm.Value) bool {
 			return appendIf(b.Append, arrow.Date32(v.Number/secondsPerDay), validYear(v.Number))
 		}
 	case *array.Time64Builder:
-		return func(v *bridge.Value) bool {
+		return func(v *jvm.Value) bool {
 			n, ok := inUnit(t, v)
 			return appendIf(b.Append, arrow.Time64(n), ok)
 		}
 	case *array.TimestampBuilder:
-		return func(v *bridge.Value) bool {
+		return func(v *jvm.Value) bool {
 			n, ok := inUnit(t, v)
 			return appendIf(b.Append, arrow.Timestamp(n), ok)
 		}
@@ -146,11 +147,11 @@ func appender(c record.Column, builder array.Builder) func(*bridge.Value) bool {
 		builder = b.BinaryBuilder
 	}
 	b := builder.(*array.BinaryBuilder)
-	return func(v *bridge.Value) bool { return appendIf(b.Append, v.Data, true) }
+	return func(v *jvm.Value) bool { return appendIf(b.Append, v.Data, true) }
 }
 
 // inUnit returns a time in the unit of its type, and whether that is exact.
-func inUnit(t record.Type, v *bridge.Value) (int64, bool) {
+func inUnit(t record.Type, v *jvm.Value) (int64, bool) {
 	at := textvalue.Instant{Seconds: v.Number, Nanos: v.Nanos}
 	if t.Nanos() {
 		return at.UnixNanos()

@@ -14,6 +14,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/connector/framework/jvm"
 	"seikan/engine/connector/jdbc/bridge"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/retry"
@@ -186,11 +187,11 @@ func TestURLs(t *testing.T) {
 
 func TestDuckDBGetsLongNumbersAsText(t *testing.T) {
 	d, target := vendor("jdbc:duckdb:a", io.Discard, bridge.Column{Name: "n", TypeName: "BIGINT", Type: typeBigint}, record.String)
-	for text, want := range map[string]bridge.Tag{"12": bridge.Decimal, "1e6": bridge.String, strings.Repeat("1", 39): bridge.String} {
+	for text, want := range map[string]jvm.Tag{"12": jvm.Decimal, "1e6": jvm.String, strings.Repeat("1", 39): jvm.String} {
 		values := array.NewStringBuilder(memory.DefaultAllocator)
 		values.Append(text)
 		bound, err := d.BindColumn(target, 1)(values.NewArray())(0)
-		if got, _ := bound.(bridge.Value); err != nil || got.Tag != want || string(got.Data) != text {
+		if got, _ := bound.(jvm.Value); err != nil || got.Tag != want || string(got.Data) != text {
 			t.Errorf("%s is bound as %#v: %v", text, bound, err)
 		}
 	}
