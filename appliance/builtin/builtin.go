@@ -15,6 +15,7 @@ import (
 	_ "seikan/engine/connector/gcsfile"
 	_ "seikan/engine/connector/hdfsfile"
 	_ "seikan/engine/connector/hive"
+	_ "seikan/engine/connector/hosted"
 	_ "seikan/engine/connector/httpapi"
 	_ "seikan/engine/connector/iceberg"
 	_ "seikan/engine/connector/influxdb"

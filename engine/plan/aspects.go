@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -84,6 +85,17 @@ func (d definition) merge(other definition) {
 	for aspect, texts := range other {
 		d.add(aspect, texts...)
 	}
+}
+
+// definingOptions returns the options of a plugin. Those of an open spec are only known by their usual names.
+func definingOptions(spec *option.Spec, byKey map[string]change.Aspect) (options []option.Option) {
+	if !spec.Open {
+		return spec.Options
+	}
+	for _, key := range slices.Sorted(maps.Keys(byKey)) {
+		options = append(options, option.Option{Key: key})
+	}
+	return options
 }
 
 // addOptions adds the options of a block and of its nested objects.

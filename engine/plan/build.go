@@ -64,7 +64,7 @@ func build(ctx context.Context, file *job.File, common plugin.Job, schemas *sche
 		tables: map[*node][]*record.Schema{}, source: map[*node]*SourceNode{}, transform: map[*node]*TransformNode{}}
 	known := true
 	for _, n := range slices.Concat(sources, transforms, sinks) {
-		if !n.resolveName(&problems) || !b.resolveConnection(n) {
+		if !n.resolveName(&problems) || !b.checkHosted(n) || !b.resolveConnection(n) {
 			known = false
 		}
 	}

@@ -37,7 +37,7 @@ func (b *builder) dirtyNode() *node {
 // dirtySink creates dirty.sink, or returns nil after reporting an error.
 func (b *builder) dirtySink() *SinkNode {
 	n := b.dirtyNode()
-	if !n.resolveName(b.problems) || !b.resolveConnection(n) {
+	if !n.resolveName(b.problems) || !b.checkHosted(n) || !b.resolveConnection(n) {
 		return nil
 	}
 	schema := DirtySchema()

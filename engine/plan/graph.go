@@ -81,6 +81,10 @@ func (n *node) resolveName(problems *conf.Diagnostics) bool {
 	if n.name == "" {
 		return false
 	}
+	if err := plugin.WhyNotHosted(n.kind, n.name); err != nil {
+		problems.Add(conf.Diagnostic{Code: "CFG-081", Pos: n.at}.Saying("%s", advice.Of(err)))
+		return false
+	}
 	if missing, ok := catalog.Missing(n.kind, n.name); ok {
 		problems.Add(conf.Diagnostic{Code: "CFG-081", Pos: n.at, Label: "SeaTunnel has it, Seikan does not", Help: missing.Instead}.
 			Saying("the %s %s is not supported", advice.Text(n.kind), missing.Name))

@@ -13,6 +13,7 @@ import (
 // Delivery is the guarantee for one path from a source to a sink.
 type Delivery struct {
 	ExactlyOnce bool
+	Unverified  bool // a hosted plugin is involved, so not even at-least-once is known
 	Reason      string
 }
 
@@ -38,7 +39,7 @@ func (p *Pipeline) scattering(replicas int) string {
 // Explain is Deliver, with the shape of the pipeline as the reason if that rules out a ledger.
 func (p *Pipeline) Explain(s *SinkNode) Delivery {
 	d := p.Deliver(s)
-	if t := p.Source.Source.Traits(); !d.ExactlyOnce && t.Replayable && t.Live {
+	if t := p.Source.Source.Traits(); !d.ExactlyOnce && !d.Unverified && t.Replayable && t.Live {
 		d.Reason = cmp.Or(p.scattering(s.Replicas), d.Reason)
 	}
 	return d
@@ -56,6 +57,9 @@ func (p *Pipeline) Overwrites() bool {
 
 // Deliver returns the guarantee for a sink of p.
 func (p *Pipeline) Deliver(s *SinkNode) Delivery {
+	if p.Source.hosted() != nil || s.hosted() != nil {
+		return Delivery{Unverified: true, Reason: NotVerified}
+	}
 	t := p.Source.Source.Traits()
 	t.Replayable = p.replayable(s.Replicas)
 	keepsPosition := t.Stored || t.Replayable
@@ -112,7 +116,8 @@ func (b *builder) checkGuarantees(plan *Plan) {
 	for _, p := range plan.Pipelines {
 		for _, s := range p.Sinks {
 			delivery := p.Deliver(s)
-			if delivery.ExactlyOnce || !s.requiresExactlyOnce() {
+			upToSource := delivery.Unverified && s.Guarantee == plugin.TwoPhaseCommit
+			if delivery.ExactlyOnce || upToSource || !s.requiresExactlyOnce() {
 				continue
 			}
 			at := s.Tables[0].Options.Pos()

@@ -27,7 +27,7 @@ func (p *Plan) VersionOf(pipeline *Pipeline) change.Version {
 	traits := source.Source.Traits()
 	captured := source.ChangeSource != nil
 	ofBlock := definition{change.Source: {source.Factory.Spec.Name, source.Connection}}
-	ofBlock.addOptions(source.Factory.Spec.Options, source.written, sourceAspects)
+	ofBlock.addOptions(definingOptions(source.Factory.Spec, sourceAspects), source.written, sourceAspects)
 	ofEntries := source.entryDefinitions()
 	ofTransforms := pipeline.transformDefinitions()
 	masked := pipeline.maskedColumns()
@@ -165,7 +165,7 @@ func (p *Pipeline) route(source *record.Schema, target Target, d definition) cha
 	variable := false
 	if sink.written != nil {
 		block := blockForTable(spec, sink.written, table.Schema, table.database)
-		d.addOptions(spec.Options, block, sinkAspects)
+		d.addOptions(definingOptions(spec, sinkAspects), block, sinkAspects)
 		variable = hasVariableTarget(spec, block)
 	}
 	r := change.Route{

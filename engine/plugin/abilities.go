@@ -97,6 +97,7 @@ func ResolveEnumerator(e Enumerator) ResolvedEnumerator {
 type ResolvedReader struct {
 	Reader Reader
 
+	BarrierReader      BarrierReader
 	CheckpointListener CheckpointListener
 	DeliveryChecker    DeliveryChecker
 	Interrupter        Interrupter
@@ -105,6 +106,7 @@ type ResolvedReader struct {
 // ResolveReader finds the abilities of a Reader.
 func ResolveReader(r Reader) ResolvedReader {
 	out := ResolvedReader{Reader: r}
+	out.BarrierReader, _ = r.(BarrierReader)
 	out.CheckpointListener, _ = r.(CheckpointListener)
 	out.DeliveryChecker, _ = r.(DeliveryChecker)
 	out.Interrupter, _ = r.(Interrupter)

@@ -1,6 +1,7 @@
 package plugin
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -40,10 +41,14 @@ func register[F any](into map[string]F, kind string, spec *option.Spec, f F) {
 	into[key] = f
 }
 
-// FindSource returns the factory of a source, by name, ignoring case.
+// FindSource returns the factory of a native source, or else of a hosted one, by name, ignoring case.
 func FindSource(name string) (*SourceFactory, bool) {
 	f, ok := sources[strings.ToLower(name)]
-	return f, ok
+	if host == nil || (ok && winsOverHosted(f.Spec)) {
+		return f, ok
+	}
+	f = cmp.Or(host.Source(name), f)
+	return f, f != nil
 }
 
 // FindTransform returns the factory of a transform, by name, ignoring case.
@@ -52,10 +57,14 @@ func FindTransform(name string) (*TransformFactory, bool) {
 	return f, ok
 }
 
-// FindSink returns the factory of a sink, by name, ignoring case.
+// FindSink returns the factory of a native sink, or else of a hosted one, by name, ignoring case.
 func FindSink(name string) (*SinkFactory, bool) {
 	f, ok := sinks[strings.ToLower(name)]
-	return f, ok
+	if host == nil || (ok && winsOverHosted(f.Spec)) {
+		return f, ok
+	}
+	f = cmp.Or(host.Sink(name), f)
+	return f, f != nil
 }
 
 // FindSpec returns the options of a source, transform or sink, by name, ignoring case, or nil.
@@ -77,7 +86,7 @@ func FindSpec(kind, name string) *option.Spec {
 	return nil
 }
 
-// Specs lists the specs of one kind (source, transform, sink) by name; "" lists all.
+// Specs lists the native specs of one kind (source, transform, sink) by name; "" lists all.
 func Specs(kind string) []*option.Spec {
 	var out []*option.Spec
 	if kind == "" || kind == "source" {

@@ -13,6 +13,8 @@ import (
 // SinkFactory describes a sink plugin to the registry.
 type SinkFactory struct {
 	Spec *option.Spec // name and options, for job files, checks, reference pages and forms
+	// Hosted is nil for a native sink.
+	Hosted *Hosted
 	// Guarantee tells from the options what the sink can guarantee. nil stands for AtLeastOnce.
 	Guarantee func(opts *option.Values) Guarantee
 	// Promises says for every Promise whether the sink keeps it. The manual's table and the connector contract follow it.

@@ -19,6 +19,8 @@ type State struct {
 // SourceFactory describes a source plugin to the registry.
 type SourceFactory struct {
 	Spec *option.Spec
+	// Hosted is nil for a native source.
+	Hosted *Hosted
 	// KeepsInstants indicates that the source may deliver a TimestampTZ in spite of Job.SeaTunnelZone. The plan converts those.
 	KeepsInstants bool
 	// New checks what the spec cannot, and finds the schemas of the tables. It may connect to do so.
@@ -216,6 +218,13 @@ type Reader interface {
 	// BatchBytes bytes, or after Linger without a new row. A batch with To.Done set ends its split.
 	Poll(ctx context.Context) (record.Event, error)
 	Close() error
+}
+
+// BarrierReader is a Reader of one split whose position exists only on request. All of its other batches end at an Uncertain
+// position, except the last. Each barrier waits for a new position.
+type BarrierReader interface {
+	// RequestPosition makes a later Poll return a batch with a certain position. It does not block.
+	RequestPosition()
 }
 
 // DeliveryChecker is a Reader that can tell whether a split has changed since an earlier attempt read it.

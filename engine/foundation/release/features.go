@@ -35,6 +35,8 @@ const (
 	// SeaTunnelForms lets an installation choose SeaTunnel's forms of values. Empty targets get Debezium's spellings, and the file
 	// options that SeaTunnel honors without their switch.
 	SeaTunnelForms Feature = "0.5.0"
+	// HostedConnectors runs connectors of SeaTunnel from their jars.
+	HostedConnectors Feature = "0.5.0"
 	// VoteHandovers gives the vote of a node that is drained or stops to a spare.
 	VoteHandovers Feature = "0.5.0"
 )

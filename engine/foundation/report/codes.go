@@ -13,6 +13,7 @@ const (
 	InputSkipped    Code = "input_skipped"
 	ReadIncomplete  Code = "read_incomplete"
 	TargetDiscards  Code = "target_discards"
+	ConnectorError  Code = "connector_error"
 	KeyNotUsed      Code = "key_not_used"
 	KeysMayMerge    Code = "keys_may_merge"
 	ChangesAppended Code = "changes_appended"
@@ -46,6 +47,7 @@ var Meanings = []Meaning{
 	{InputSkipped, "Files, sheets, messages, lines or tables of the source were not read."},
 	{ReadIncomplete, "The read may have missed or repeated rows, such as those of a source that changed meanwhile."},
 	{TargetDiscards, "The target accepts rows and then discards some, as a full queue does."},
+	{ConnectorError, "A hosted connector has logged an error and continued, so rows may be missing."},
 	{KeyNotUsed, "The source has a key that the sink does not use, so a repeated row is added again."},
 	{KeysMayMerge, "The target may take different keys of the source for equal."},
 	{ChangesAppended, "Updates and deletes arrive as additional rows, and the old rows stay."},

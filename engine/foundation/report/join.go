@@ -13,6 +13,11 @@ func Join(parts ...Report) Report {
 		out.Tables = append(out.Tables, part.Tables...)
 		out.TablesOmitted += part.TablesOmitted
 		all.Add(part.Differences...)
+		for _, h := range part.Hosted {
+			if !slices.Contains(out.Hosted, h) {
+				out.Hosted = append(out.Hosted, h)
+			}
+		}
 	}
 	out.Differences = append(out.Differences, all.List()...)
 	return out

@@ -12,6 +12,17 @@ type Report struct {
 	Differences []Difference `json:"differences"`
 	// TablesOmitted is the number of further tables, for which the stored report had no room.
 	TablesOmitted int `json:"tables_omitted,omitempty"`
+	// Hosted lists the connectors that ran from jars. The rows of such a sink are only known to be handed over.
+	Hosted []HostedPlugin `json:"hosted,omitempty"`
+}
+
+// HostedPlugin identifies the jar of a source or sink.
+type HostedPlugin struct {
+	Action string `json:"action"` // as in Table.Sink
+	Kind   string `json:"kind"`   // source or sink
+	Name   string `json:"name"`
+	Jar    string `json:"jar"` // name of the file, which has the version
+	SHA256 string `json:"sha256"`
 }
 
 // Table accounts for the rows of one table in one sink. The counts include those of the runs that this one continues.

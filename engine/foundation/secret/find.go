@@ -63,7 +63,8 @@ const maxLogin = 256
 
 var separators = strings.NewReplacer("_", "", "-", "", ".", "")
 
-func isName(name string) bool {
+// IsName reports whether the name of a parameter or an option is one that holds a secret.
+func IsName(name string) bool {
 	name = strings.TrimRight(separators.Replace(strings.ToLower(name)), "0123456789") // MySQL has password1 to password3
 	if name == "pass" || name == "sig" {
 		return true
@@ -158,7 +159,7 @@ func assigned(text string, sign int) Span {
 	name := before[nameAt:]
 	nearby := text[max(0, sign-maxLogin):min(len(text), sign+maxLogin)]
 	isInfluxPassword := name == "p" && influxUser.MatchString(nearby)
-	if !isName(name) && !isInfluxPassword {
+	if !IsName(name) && !isInfluxPassword {
 		return Span{}
 	}
 	start := sign + 1

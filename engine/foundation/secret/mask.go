@@ -57,7 +57,7 @@ func maskJSON(text string) string {
 			_ = json.Unmarshal([]byte(literal), &value) // the text is valid
 		}
 		masked := Mask(value)
-		if strings.TrimSpace(between) == ":" && isName(previous) && !harmless(value) {
+		if strings.TrimSpace(between) == ":" && IsName(previous) && !harmless(value) {
 			masked = Masked
 		}
 		if masked != value {

@@ -154,7 +154,7 @@ func (p *parser) object(v *conf.Node, options []Option, rules []Rule, owner stri
 // unknown warns about keys that are not options. A nested block counts as known if a dotted option was found in it.
 func (p *parser) unknown(v *conf.Node, options []Option, used map[*conf.Field]bool, owner string, top bool) {
 	for _, f := range v.Fields {
-		isGeneral := slices.Contains(common, f.Key) || (f.Key == ConnectionKey && p.connection != "")
+		isGeneral := p.spec.Open || slices.Contains(common, f.Key) || (f.Key == ConnectionKey && p.connection != "")
 		if used[f] || holdsUsed(f, used) || (top && isGeneral) {
 			continue
 		}

@@ -172,6 +172,8 @@ type Spec struct {
 	Category string
 	// ConnectionOf is the plugin whose named connections this one uses; "" for its own.
 	ConnectionOf string
+	// Open indicates that a block may have any further options, which the plugin checks itself.
+	Open bool
 	// Unsupported are the options for which a new job is refused. To Parse, they are unknown unless their value is harmless.
 	Unsupported []Unsupported
 }

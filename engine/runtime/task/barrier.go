@@ -43,6 +43,11 @@ func (c *Subtask) passBarrier(ctx context.Context, b record.Barrier) error {
 	if c.postpone(b) {
 		return nil
 	}
+	return c.answerBarrier(ctx, b)
+}
+
+// answerBarrier is passBarrier for a barrier that need not wait.
+func (c *Subtask) answerBarrier(ctx context.Context, b record.Barrier) error {
 	err := c.forwardBarrier(ctx, b)
 	for err == nil && b.Hold {
 		c.activity.Store("waiting for the pipeline to move")

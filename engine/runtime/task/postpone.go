@@ -15,9 +15,10 @@ const remindEvery = 200 * time.Millisecond
 
 // postponedBarrier keeps a barrier waiting while the reader is at an uncertain position. (Invariant 15)
 type postponedBarrier struct {
-	rule     plan.Postponement // zero at a certain position
-	barrier  *record.Barrier   // nil unless one waits
-	reminded time.Time
+	rule      plan.Postponement // zero at a certain position
+	barrier   *record.Barrier   // nil unless one waits
+	reminded  time.Time
+	requested bool // a plugin.BarrierReader has yet to deliver a position
 }
 
 // postpone reports whether a barrier must wait, and keeps it in place of an earlier one.
@@ -25,11 +26,13 @@ func (c *Subtask) postpone(b record.Barrier) bool {
 	p := &c.postponed
 	stopsReader := b.Kind.Final() || b.Hold
 	isNew := b.Kind != checkpoint.Probe && b.Checkpoint > c.passed.Load()
-	mustWait := p.rule.All || (p.rule.Final && stopsReader)
+	mustWait := c.lacksPosition() || p.rule.All || (p.rule.Final && stopsReader)
 	if !isNew || !mustWait || c.stopped {
 		return false
 	}
-	if !c.traits.Unbounded {
+	if c.lacksPosition() {
+		c.requestPosition()
+	} else if !c.traits.Unbounded {
 		c.cfg.Task.Log.Info("checkpoint waits for the end of a split, because the source cannot resume within it",
 			"checkpoint", b.Checkpoint, "split", c.order[0])
 	}
@@ -37,6 +40,17 @@ func (c *Subtask) postpone(b record.Barrier) bool {
 	p.reminded = time.Time{}
 	c.remind()
 	return true
+}
+
+// lacksPosition reports whether the reader has a position only on request.
+func (c *Subtask) lacksPosition() bool { return c.reader.BarrierReader != nil && len(c.order) > 0 }
+
+// requestPosition asks for a position, unless one is on its way.
+func (c *Subtask) requestPosition() {
+	if !c.postponed.requested {
+		c.postponed.requested = true
+		c.reader.BarrierReader.RequestPosition()
+	}
 }
 
 // remind tells the coordinator that a barrier is postponed, unless it has heard so recently.
@@ -60,11 +74,11 @@ func (p *postponedBarrier) reminderDue() <-chan time.Time {
 // passPostponed passes a postponed barrier once the reader has reached a certain position.
 func (c *Subtask) passPostponed(ctx context.Context) error {
 	p := &c.postponed
-	if p.barrier == nil || p.rule != (plan.Postponement{}) {
+	if p.barrier == nil || p.requested || p.rule != (plan.Postponement{}) {
 		c.remind()
 		return nil
 	}
 	b := *p.barrier
 	p.barrier = nil
-	return c.passBarrier(ctx, b)
+	return c.answerBarrier(ctx, b)
 }

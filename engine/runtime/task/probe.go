@@ -42,7 +42,7 @@ func (c *Subtask) answerProbe(ctx context.Context, stored int64) error {
 
 // readerChange compares the reader's splits and counters with those at the newest barrier.
 func (c *Subtask) readerChange() checkpoint.Change {
-	if c.batch.waits() || len(c.order) != len(c.marked.splits) || !maps.Equal(c.settledCounters(), c.marked.counters) {
+	if c.batch.waits() || c.lacksPosition() || len(c.order) != len(c.marked.splits) || !maps.Equal(c.settledCounters(), c.marked.counters) {
 		return checkpoint.Changed
 	}
 	change := checkpoint.Unchanged

@@ -29,6 +29,7 @@ func (c *Subtask) advance(s *plugin.Split, to record.Position) {
 		return
 	}
 	s.At = to
+	c.postponed.requested = false
 	c.markCertain(s.Table)
 }
 

@@ -134,6 +134,12 @@ func (l *lease) current() *Rules {
 	return new(l.rules)
 }
 
+// left implements pause.Lease.
+func (l *lease) left() time.Duration {
+	rules := l.current()
+	return rules.Expires().Add(rules.timeToPause()).Sub(l.now())
+}
+
 // interval is the time between renewals, and between periodic reports: a second, or a quarter of a short lease.
 func (l *lease) interval() time.Duration {
 	length := l.current().Lease()

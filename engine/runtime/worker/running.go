@@ -85,7 +85,7 @@ func (w *Worker) start(spec rpc.TaskSpec) *runningTask {
 	}
 	w.lease.cover(r)
 	shared := w.acquirePlan(spec)
-	go r.runToEnd(pause.With(ctx, r.gate), shared)
+	go r.runToEnd(pause.WithLease(pause.With(ctx, r.gate), w.lease.left), shared)
 	return r
 }
 
