@@ -16,18 +16,14 @@ part_init 25801
 V=2.3.8   # the newest release whose starter and connectors could all be had
 H=$DATA/home
 
-dep() { # group artifact version [classifier]; the jars are shaded, so nothing else is needed
-  echo "<dependency><groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version>${4:+<classifier>$4</classifier>}"
-  echo '<exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>'
-}
 part_install() {
   local a
   part_jars "seatunnel-$V" <<X
 <dependencies>
-$(for a in seatunnel-{starter,transforms-v2} connector-{fake,console,file-local,jdbc,cdc-mysql,kafka}; do dep org.apache.seatunnel "$a" $V; done)
-$(dep org.apache.seatunnel seatunnel-hadoop3-3.1.4-uber $V optional)
-$(dep org.postgresql postgresql 42.7.4)
-$(dep com.mysql mysql-connector-j 8.0.33)
+$(for a in seatunnel-{starter,transforms-v2} connector-{fake,console,file-local,jdbc,cdc-mysql,kafka}; do shaded_jar org.apache.seatunnel "$a" $V; done)
+$(shaded_jar org.apache.seatunnel seatunnel-hadoop3-3.1.4-uber $V optional)
+$(shaded_jar org.postgresql postgresql 42.7.4)
+$(shaded_jar com.mysql mysql-connector-j 8.0.33)
 </dependencies>
 X
 }
