@@ -53,6 +53,7 @@ type Config struct {
 	History                 History
 	State                   StateSize
 	SQL                     SQL
+	Hosted                  Hosted
 	Cloud                   cloud.Policy
 	WebIdentityFile         string   // AWS_WEB_IDENTITY_TOKEN_FILE of the node
 	JobScheduleStrategy     string   // REJECT or WAIT
@@ -198,6 +199,7 @@ type JVM struct {
 	MemoryShare int    // -XX:MaxRAMPercentage, percent of the machine's memory; 0 if not given
 	TimeZone    string // -Duser.timezone
 	Properties  map[string]string
+	Hosted      []string // the options for the JVMs of hosted connectors
 }
 
 // Logs configures the logs of the process.

@@ -74,6 +74,7 @@ func splitWords(line string) []span {
 type jvmReader struct {
 	out      JVM
 	from     map[string]word // by the key of the setting below "jvm."
+	opens    []string        // the values of --add-opens
 	noEffect []word
 	problems *conf.Diagnostics
 }
@@ -97,6 +98,9 @@ func (r *jvmReader) word(w word) {
 		r.number(&r.out.Processors, "-XX:ActiveProcessorCount", 1, 4096, w)
 	case strings.HasPrefix(t, "-XX:MaxRAMPercentage="):
 		r.number(&r.out.MemoryShare, "-XX:MaxRAMPercentage", 1, 100, w)
+	case strings.HasPrefix(t, addOpens+"="):
+		r.opens = append(r.opens, t[len(addOpens)+1:])
+		r.from[addOpens] = w
 	case strings.HasPrefix(t, "-D"):
 		name, value, _ := strings.Cut(t[2:], "=")
 		if name == "" || len(name) > 200 {
@@ -147,5 +151,7 @@ var jvmNotes = map[string]string{
 	"-XX:HeapDumpPath":               "directory of the heap profile",
 	"-XX:ActiveProcessorCount":       "GOMAXPROCS",
 	"-XX:MaxRAMPercentage":           "memory limit, as a percentage of the machine's or cgroup's memory",
+	"-Dname=value":                   "passed to the JVMs of hosted connectors, except for the properties of Log4j",
+	addOpens:                         "passed to the JVMs of hosted connectors",
 	"-Duser.timezone":                "time zone of the process",
 }

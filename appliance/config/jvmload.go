@@ -20,6 +20,8 @@ func (l *loader) jvm() {
 		}
 	}
 	r := &jvmReader{out: JVM{Properties: map[string]string{}}, from: map[string]word{}, problems: &l.problems}
+	words = joinAddOpens(words)
+	r.out.Hosted = l.hostedOptions(words)
 	for _, w := range words {
 		r.word(w)
 	}
@@ -58,6 +60,8 @@ func (r *jvmReader) value(key string) string {
 	switch key {
 	case "-Xmx":
 		return formatSize(r.out.Xmx)
+	case addOpens:
+		return strings.Join(r.opens, " ")
 	case "-Xms":
 		return formatSize(r.out.Xms)
 	case "-XX:HeapDumpOnOutOfMemoryError":

@@ -21,7 +21,9 @@ var engineSection = section("engine", "SeaTunnel's own keys.", slices.Concat([]o
 	noEffect(whole("job-metrics-partition-count", 1, 1, 0, ""), "each node keeps the counters of its own tasks."),
 	noEffect(choice("task_execution_thread_share_mode", "OFF", "", "ALL", "OFF", "PART"), "tasks always share threads."),
 	whole("history-job-expire-minutes", 1440, 1, 0, "Minutes after which ended jobs, with their runs and events, move from the state to the archive, see `seikan.history`."),
-	toggle("classloader-cache-mode", true, "Keep database connections open for 5 minutes after their last use, so that the next job with the same connection options starts faster. If off, each task opens and closes its own."),
+	toggle("classloader-cache-mode", true, "Keep database connections open for 5 minutes after their last use, "+
+		"so that the next job with the same connection options starts faster. "+
+		"If off, each task opens and closes its own. The JVM of a hosted connector always ends with its job, so no classes leak."),
 	choice("job-schedule-strategy", "REJECT", "What happens to a job if there are not enough slots: it fails or waits. WAIT also works with dynamic slots, where SeaTunnel falls back to REJECT.", "REJECT", "WAIT"),
 	section("slot-service", "Slots of a worker.", slices.Concat([]option.Option{
 		toggle("dynamic-slot", true, "Create slots on demand, limited by memory instead of number."),
@@ -50,7 +52,7 @@ var engineSection = section("engine", "SeaTunnel's own keys.", slices.Concat([]o
 		section("metric", "Prometheus.", toggle("enabled", false, "Serve metrics at `/hazelcast/rest/instance/metrics` on the node port.")),
 		section("logs", "Logs of jobs.", toggle("scheduled-deletion-enable", true, "Delete a job's log together with its history."))),
 	section("jar-storage", "Jars of connectors.", slices.Concat(
-		allNoEffect("all connectors are built in.", "enable", "connector-jar-storage-enable", "connector-jar-storage-mode", "connector-jar-storage-path",
+		allNoEffect("jobs cannot bring jars.", "enable", "connector-jar-storage-enable", "connector-jar-storage-mode", "connector-jar-storage-path",
 			"connector-jar-cleanup-task-interval", "connector-jar-expiry-time", "jar-ha-storage"))...),
 	section("event-report-http", "Where job events are posted, as one JSON array every 10 seconds. Unless the response has a status of 2xx, the array is sent again. At most 2000 events wait; the oldest are dropped.",
 		text("url", "", "An HTTP or HTTPS URL. Empty means that no events are posted."),
@@ -89,6 +91,7 @@ var seikanSection = section("seikan", "Seikan's own keys, which SeaTunnel ignore
 		toggle("require-login", false, "Require a login for every request, also from this host and from members. Health checks and command lines with the cluster key need none.")),
 	secretsSection,
 	cloudSection,
+	hostedSection,
 	section("tls", "TLS between nodes and clients, on all ports. Off if `cert` is empty.",
 		text("cert", "", "PEM file with the certificate chain. Relative paths start at the directory of this file."),
 		text("key", "", "PEM file with the private key."),

@@ -86,6 +86,7 @@ func (l *loader) seikan(s *option.Values) {
 	l.memory(s)
 	l.secrets(s.Object("secrets"))
 	l.cloud(s.Object("cloud"))
+	l.hosted(s.Object("hosted-connectors"))
 	l.tls(s.Object("tls"))
 }
 
