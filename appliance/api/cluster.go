@@ -19,8 +19,9 @@ type About struct {
 	Master      string   `json:"master"`            // address; empty: no master at the moment
 	Ready       bool     `json:"ready"`
 	Draining    bool     `json:"draining,omitempty"`
-	HTTP        string   `json:"http,omitempty"` // address of REST V2
-	Members     []string `json:"members"`        // addresses of all nodes
+	HTTP        string   `json:"http,omitempty"`   // address of REST V2
+	Members     []string `json:"members"`          // addresses of all nodes
+	Hosted      []string `json:"hosted,omitempty"` // names of the hosted plugins that the node allows
 }
 
 // Drained is the answer to a drain.

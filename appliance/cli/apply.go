@@ -87,7 +87,7 @@ func applyCommand(t *terminal) *cobra.Command {
 	c.Flags().BoolVar(&prune, "prune", false, "remove the saved jobs that have no file in DIR, and drop their replication slots")
 	removal := removalFlags(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
-		requests, err := t.readFolder(args[0], variables)
+		requests, err := t.readFolder(c.Context(), *p, args[0], variables)
 		if err != nil {
 			return err
 		}
@@ -131,7 +131,7 @@ func applyCommand(t *terminal) *cobra.Command {
 	return c
 }
 
-func (t *terminal) readFolder(dir string, variables []string) (requests []savedjob.Request, err error) {
+func (t *terminal) readFolder(ctx context.Context, p clusterTarget, dir string, variables []string) (requests []savedjob.Request, err error) {
 	files, _, unlisted := jobFilesIn(dir)
 	settings, err := readManifest(dir)
 	if err = cmp.Or(unlisted, err); err != nil {
@@ -148,7 +148,7 @@ func (t *terminal) readFolder(dir string, variables []string) (requests []savedj
 	fileOf := map[string]string{}
 	for _, file := range files {
 		r := savedjob.Request{Name: settings[file].Name, Settings: settings[file].Settings, KeepSecrets: true}
-		if invalid := t.readInto(&r, filepath.Join(dir, file), variables); invalid != nil {
+		if invalid := t.readInto(ctx, p, &r, filepath.Join(dir, file), variables); invalid != nil {
 			err = invalid
 			continue
 		}

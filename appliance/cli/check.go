@@ -126,6 +126,7 @@ func checkDraft(ctx context.Context, t *terminal, service *jobs.Service, draft j
 func describe(ctx context.Context, w io.Writer, p *plan.Pipeline) {
 	fmt.Fprintf(w, "pipeline-%d: parallelism %d, %s\n", p.ID, p.Parallelism, counted(p.Slots(), "slot"))
 	fmt.Fprintf(w, "  %s\n", p.Source.Action)
+	describeHosted(w, p.Source.Factory.Hosted)
 	for _, s := range p.Source.Tables {
 		schemaLine(w, s)
 		describePushdown(w, s, p.Pushdown[s.Table()])
@@ -138,8 +139,8 @@ func describe(ctx context.Context, w io.Writer, p *plan.Pipeline) {
 	}
 	for _, s := range p.Sinks {
 		fmt.Fprintf(w, "  %s <- %s\n", s.Action, strings.Join(inputs(p, s.Inputs), ", "))
-		d := p.Deliver(s)
-		fmt.Fprintf(w, "      guarantee: %s: %s\n", guaranteeName(d.ExactlyOnce), d.Reason)
+		describeHosted(w, s.Factory.Hosted)
+		fmt.Fprintf(w, "      guarantee: %s\n", guaranteeText(p.Deliver(s)))
 		for _, explanation := range s.DeletesFirst(ctx) {
 			fmt.Fprintf(w, "      deletes first: %s\n", withoutControls(explanation))
 		}
@@ -163,11 +164,14 @@ func describePushdown(w io.Writer, table *record.Schema, p plugin.Pushdown) {
 	}
 }
 
-func guaranteeName(exactlyOnce bool) string {
-	if exactlyOnce {
-		return "exactly-once"
+func guaranteeText(d plan.Delivery) string {
+	switch {
+	case d.Unverified:
+		return d.Reason
+	case d.ExactlyOnce:
+		return "exactly-once: " + d.Reason
 	}
-	return "at-least-once"
+	return "at-least-once: " + d.Reason
 }
 
 // printable replaces control characters, which could steer the terminal, and shortens long values.

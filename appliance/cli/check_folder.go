@@ -46,6 +46,7 @@ type checkedFile struct {
 	Deviations []deviationView `json:"deviations"`
 	Warnings   []string        `json:"warnings"`
 	NotChecked []string        `json:"not_checked"`
+	Hosted     []string        `json:"hosted,omitempty"`
 
 	major []deviation.Finding
 }
@@ -138,7 +139,7 @@ func assessFile(ctx context.Context, service *jobs.Service, path string, variabl
 
 func checkedFileOf(a jobs.Assessment, notCompared []string) checkedFile {
 	f := checkedFile{Verdict: verdictRuns, Errors: sentencesOf(a.Errors), Warnings: sentencesOf(a.Warnings),
-		Deviations: []deviationView{}, NotChecked: []string{}}
+		Deviations: []deviationView{}, NotChecked: []string{}, Hosted: a.Hosted}
 	for _, d := range a.Deviations {
 		f.Deviations = append(f.Deviations, deviationView{d.ID, d.Minor, d.Table, d.Columns, d.Case, d.SeaTunnel, d.Seikan, d.Remedy})
 		if !d.Minor {
@@ -205,6 +206,9 @@ func (f checkedFile) line() string {
 		text = "gives other output: " + deviation.Summary(f.major)
 	case verdictUnknown:
 		text = "the options are valid"
+	}
+	if len(f.Hosted) > 0 {
+		text += ". Hosted: " + strings.Join(f.Hosted, ", ")
 	}
 	if len(f.Warnings) > 0 {
 		text += ". Warning: " + firstOfMany(f.Warnings)

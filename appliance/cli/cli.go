@@ -64,6 +64,7 @@ func Main(args []string, in io.Reader, out, errw io.Writer) int {
 	t := newTerminal(in, out, errw)
 	t.program = args[0]
 	t.findDrivers("")
+	t.hostAsUser("")
 	ctx, stop := interruptible(t)
 	defer stop()
 	name, rest := calledAs(args)
@@ -71,7 +72,7 @@ func Main(args []string, in io.Reader, out, errw io.Writer) int {
 	case "seatunnel":
 		return compat(ctx, t, rest)
 	case "seatunnel-connector":
-		return compatConnector(t, rest)
+		return compatConnector(ctx, t, rest)
 	case "seatunnel-cluster":
 		return compatCluster(ctx, t, rest)
 	case "stop-seatunnel-cluster":

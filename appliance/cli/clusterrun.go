@@ -17,7 +17,6 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/submit"
-	"seikan/engine/plan"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/task"
 )
@@ -75,7 +74,7 @@ func (r *clusterRun) submitted(ctx context.Context, t *terminal, log *slog.Logge
 			if r.compat {
 				logConfig(log, file)
 			}
-			err = plan.Check(file)
+			err = t.checkForCluster(ctx, r.place, file)
 		}
 		if err == nil && r.restore == "" { // the node checks, too, but does not know the lines of the file
 			err = submit.Unsupported(file, nil).Err()

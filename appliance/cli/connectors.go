@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -32,15 +33,15 @@ func connectorsCommand(t *terminal) *cobra.Command {
 		},
 	}
 	output := outputFlag(c)
-	c.RunE = func(_ *cobra.Command, args []string) error {
+	c.RunE = func(c *cobra.Command, args []string) error {
 		if kind != "" && !slices.Contains(kinds, kind) {
 			return coded{exitUsage, fmt.Errorf("--kind %s: expected source, transform or sink", kind)}
 		}
 		switch {
 		case *output == "json" && len(args) == 0:
-			return printJSON(t, viewSpecs(plugin.Specs(kind), false))
+			return printJSON(t, viewSpecs(append(plugin.Specs(kind), hostedSpecs(kind)...), false))
 		case *output == "json":
-			specs, err := findSpecs(kind, args[0])
+			specs, err := findSpecs(c.Context(), kind, args[0])
 			if err != nil {
 				return err
 			}
@@ -48,7 +49,7 @@ func connectorsCommand(t *terminal) *cobra.Command {
 		case len(args) == 0:
 			return listConnectors(t, kind)
 		}
-		return showConnector(t, kind, args[0])
+		return showConnector(c.Context(), t, kind, args[0])
 	}
 	c.Flags().StringVarP(&kind, "kind", "k", "", "source, transform or sink only")
 	_ = c.RegisterFlagCompletionFunc("kind", cobra.FixedCompletions(kinds, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
@@ -81,22 +82,49 @@ func listConnectors(t *terminal, kind string) error {
 			fmt.Fprintf(w, "%s\t%s\t%s\n", k, s.Name, s.Summary)
 		}
 	}
+	for _, s := range hostedSpecs(kind) {
+		fmt.Fprintf(w, "%s\t%s\t%s\n", s.Kind, s.Name, s.Summary)
+	}
 	return w.Flush()
 }
 
-func findSpecs(kind, name string) ([]*option.Spec, error) {
+// hostedSpecs lists the hosted plugins of a kind, or of all kinds, without their options.
+func hostedSpecs(kind string) (out []*option.Spec) {
+	for _, h := range plugin.HostedPlugins() {
+		if kind == "" || kind == h.Kind {
+			out = append(out, catalog.HostedSpec(h))
+		}
+	}
+	return out
+}
+
+func findSpecs(ctx context.Context, kind, name string) ([]*option.Spec, error) {
 	var found []*option.Spec
 	for _, s := range plugin.Specs(kind) {
-		if strings.EqualFold(s.Name, name) {
+		if strings.EqualFold(s.Name, name) && plugin.FindHosted(s.Kind, name) == nil {
 			found = append(found, s)
+		}
+	}
+	for _, k := range kinds {
+		if h := plugin.FindHosted(k, name); h != nil && (kind == "" || kind == k) {
+			spec, err := catalog.DescribeHosted(ctx, h)
+			if err != nil {
+				return nil, err
+			}
+			spec.Doc = "Jar: " + h.Jar
+			found = append(found, spec)
 		}
 	}
 	if len(found) > 0 {
 		return found, nil
 	}
 	for _, k := range kinds {
+		if err := plugin.WhyNotHosted(k, name); err != nil && (kind == "" || kind == k) {
+			return nil, coded{exitNotFound, err}
+		}
 		if missing, ok := catalog.Missing(k, name); ok && (kind == "" || kind == k) {
-			return nil, coded{exitNotFound, errors.New(strings.TrimSpace(fmt.Sprintf("%s is not supported: SeaTunnel has it, Seikan does not. %s", missing.Name, missing.Instead)))}
+			text := fmt.Sprintf("%s is not supported: %s. %s", missing.Name, missing.Availability(), missing.Instead)
+			return nil, coded{exitNotFound, errors.New(strings.TrimSpace(text))}
 		}
 	}
 	what := kind
@@ -110,8 +138,8 @@ func findSpecs(kind, name string) ([]*option.Spec, error) {
 	return nil, coded{exitNotFound, err}
 }
 
-func showConnector(t *terminal, kind, name string) error {
-	specs, err := findSpecs(kind, name)
+func showConnector(ctx context.Context, t *terminal, kind, name string) error {
+	specs, err := findSpecs(ctx, kind, name)
 	if err != nil {
 		return err
 	}
@@ -139,9 +167,9 @@ func printSpec(t *terminal, s *option.Spec) {
 	}
 }
 
-// deliveryOf returns what a sink guarantees, or "" for other plugins.
+// deliveryOf returns what a native sink guarantees, or "" for other plugins.
 func deliveryOf(s *option.Spec) string {
-	if f, ok := plugin.FindSink(s.Name); ok && s.Kind == "sink" {
+	if f, ok := plugin.FindSink(s.Name); ok && s.Kind == "sink" && f.Hosted == nil {
 		return catalog.DeliveryOf(f).String()
 	}
 	return ""

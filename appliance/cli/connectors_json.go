@@ -3,6 +3,7 @@ package cli
 import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/catalog"
 )
 
 // specView is a plugin as -o json prints it.
@@ -10,6 +11,7 @@ type specView struct {
 	Kind     string          `json:"kind"`
 	Name     string          `json:"name"`
 	Summary  string          `json:"summary"`
+	Hosted   bool            `json:"hosted,omitempty"`
 	Doc      string          `json:"doc,omitempty"`
 	Options  []optionView    `json:"options,omitempty"`
 	Rules    []string        `json:"rules,omitempty"`
@@ -35,7 +37,7 @@ type optionView struct {
 func viewSpecs(specs []*option.Spec, full bool) []specView {
 	out := make([]specView, len(specs))
 	for i, s := range specs {
-		out[i] = specView{Kind: s.Kind, Name: s.Name, Summary: s.Summary}
+		out[i] = specView{Kind: s.Kind, Name: s.Name, Summary: s.Summary, Hosted: s.Category == string(catalog.Hosted)}
 		if full {
 			out[i].Promises = promisesOf(s)
 			out[i].Types = typeSystemsOf(s)

@@ -54,7 +54,7 @@ func initCommand(t *terminal) *cobra.Command {
 					transforms = append([]string{"Sql"}, transforms...)
 				}
 			}
-			specs, err := chosen(args[0], transforms, args[1])
+			specs, err := chosen(c.Context(), args[0], transforms, args[1])
 			if err != nil {
 				return err
 			}
@@ -105,10 +105,10 @@ func blocksOf(ctx context.Context, t *terminal, source, from string, given corre
 }
 
 // chosen finds the specs of a source, transforms and a sink, in this order.
-func chosen(source string, transforms []string, sink string) ([]*option.Spec, error) {
+func chosen(ctx context.Context, source string, transforms []string, sink string) ([]*option.Spec, error) {
 	var out []*option.Spec
 	add := func(kind, name string) error {
-		found, err := findSpecs(kind, name)
+		found, err := findSpecs(ctx, kind, name)
 		if err == nil {
 			out = append(out, found[0])
 		}

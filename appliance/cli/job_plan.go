@@ -15,6 +15,7 @@ import (
 	"seikan/engine/jobfile/change"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
+	"seikan/engine/plan"
 	"seikan/engine/runtime/master"
 )
 
@@ -52,7 +53,7 @@ func planCommand(t *terminal, s *scope, output *string) *cobra.Command {
 			return planLocally(c.Context(), t, runRequest{file: args[0], name: name, variables: variables}, *output)
 		}
 		r := savedjob.Request{Name: name}
-		if err := t.readInto(&r, args[0], variables); err != nil {
+		if err := t.readInto(c.Context(), *s.clusterTarget, &r, args[0], variables); err != nil {
 			return err
 		}
 		return printPresentPlan(c.Context(), t, *s.clusterTarget, r, *output)
@@ -162,7 +163,8 @@ func printReview(t *terminal, job string, r *savedjob.Review) error {
 		}
 	}
 	for _, g := range r.Guarantees {
-		fmt.Fprintf(t.out, "\nThe guarantee for %s becomes %s: %s.\n", printable(g.Sink), guaranteeName(g.ExactlyOnce), g.Reason)
+		delivery := plan.Delivery{ExactlyOnce: g.ExactlyOnce, Unverified: g.Unverified, Reason: g.Reason}
+		fmt.Fprintf(t.out, "\nThe guarantee for %s becomes %s.\n", printable(g.Sink), guaranteeText(delivery))
 	}
 	for _, warning := range r.Warnings {
 		fmt.Fprintf(t.out, "\n%s\n", withoutControls(warning))

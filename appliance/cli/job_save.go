@@ -17,7 +17,6 @@ import (
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
-	"seikan/engine/plan"
 )
 
 func afterFailureFlag(c *cobra.Command) *string {
@@ -52,7 +51,7 @@ func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 		case len(args) == 0 && r.Name == "", len(args) == 1 && r.RestoreVersion != 0:
 			return coded{exitUsage, errors.New("save expects a job file, or -n with the name of a saved job")}
 		case len(args) == 1:
-			if err := t.readInto(&r, args[0], variables); err != nil {
+			if err := t.readInto(c.Context(), *p, &r, args[0], variables); err != nil {
 				return err
 			}
 		}
@@ -73,10 +72,10 @@ func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 }
 
 // loadToSave checks a job file with the date of a start, and returns it with references to that date. Its error has been printed.
-func (t *terminal) loadToSave(path string, variables []string, start time.Time) (*job.File, error) {
+func (t *terminal) loadToSave(ctx context.Context, p clusterTarget, path string, variables []string, start time.Time) (*job.File, error) {
 	file, err := t.loadFile(path, append(startVariables(start, state.Period{}), variables...), false)
 	if err == nil {
-		err = plan.Check(file)
+		err = t.checkForCluster(ctx, p, file)
 	}
 	if err == nil {
 		given, _ := job.ParseVariables(variables) // they are valid
@@ -93,8 +92,8 @@ func (t *terminal) loadToSave(path string, variables []string, start time.Time) 
 }
 
 // readInto puts a job file into a request. A job without a name gets that of its file.
-func (t *terminal) readInto(r *savedjob.Request, path string, variables []string) error {
-	file, err := t.loadToSave(path, variables, time.Now())
+func (t *terminal) readInto(ctx context.Context, p clusterTarget, r *savedjob.Request, path string, variables []string) error {
+	file, err := t.loadToSave(ctx, p, path, variables, time.Now())
 	if err != nil {
 		return err
 	}

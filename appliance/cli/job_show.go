@@ -240,7 +240,7 @@ func (v *jobView) print(t *terminal) {
 	}
 	fmt.Fprintf(t.out, "%s  %s  %s  %s\n", v.ID, v.Name, v.Mode, v.Status)
 	fmt.Fprintf(t.out, "  submitted %s, finished %s, run %d\n", at(v.Submitted), orDash(v.Finished), v.Run)
-	fmt.Fprintf(t.out, "  read %s, written %s\n", counted(v.Read, "row"), counted(v.Written, "row"))
+	fmt.Fprintf(t.out, "  read %s, %s %s\n", counted(v.Read, "row"), writtenIn(v.Report), counted(v.Written, "row"))
 	if v.Node != "" {
 		fmt.Fprintf(t.out, "  local files on node %s\n", master.Binding{At: master.TaskLocation{Addr: v.Node}, Why: v.NodeReason})
 	}

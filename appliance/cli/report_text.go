@@ -23,7 +23,7 @@ type reportText struct {
 	unnamed string // stands for a table without a name; of sets it
 }
 
-// of returns the text of a report. Unless allTables is set, a report without differences has one line.
+// of returns the text of a report. Unless allTables is set, a report without differences or hosted plugins has one line.
 func (f reportText) of(r report.Report) string {
 	f.unnamed = unnamedTarget(r.Tables)
 	var b strings.Builder
@@ -32,7 +32,8 @@ func (f reportText) of(r report.Report) string {
 	if f.allTables {
 		tables = append(tables, others...)
 	}
-	f.writeTables(&b, tables)
+	f.writeTables(&b, tables, writtenIn(&r))
+	writeHosted(&b, r)
 	f.writeAllDifferences(&b, r)
 	return b.String()
 }
@@ -49,6 +50,9 @@ func (f reportText) brief(r report.Report) string {
 		if column.needed != nil && !slices.ContainsFunc(shown, column.needed) {
 			continue
 		}
+		if column.header == "WRITTEN" {
+			column.header = strings.ToUpper(writtenIn(&r))
+		}
 		rows[0] = append(rows[0], column.header)
 		for i, t := range shown {
 			rows[1+i] = append(rows[1+i], printable(column.cell(t)))
@@ -63,6 +67,7 @@ func (f reportText) brief(r report.Report) string {
 		_ = w.Flush() // a strings.Builder cannot fail
 	}
 	f.writeRest(&b, "", len(tables))
+	writeHosted(&b, r)
 	f.writeAllDifferences(&b, r)
 	return b.String()
 }
@@ -139,7 +144,7 @@ func summaryOf(r report.Report) string {
 	if len(r.Differences) > 0 {
 		found = counted(len(r.Differences), "difference")
 	}
-	parts := []string{fmt.Sprintf("%s written to %s, %s", counted(written, "row"), counted(len(r.Tables), "table"), found)}
+	parts := []string{fmt.Sprintf("%s %s to %s, %s", counted(written, "row"), writtenIn(&r), counted(len(r.Tables), "table"), found)}
 	for _, c := range comparisons {
 		switch n := compared[c.Comparison]; n {
 		case 0:
@@ -169,12 +174,12 @@ var comparisons = []struct {
 	{report.NotCompared, "not compared"},
 }
 
-func (f reportText) writeTables(b *strings.Builder, tables []report.Table) {
+func (f reportText) writeTables(b *strings.Builder, tables []report.Table, written string) {
 	if len(tables) == 0 {
 		return
 	}
 	w := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "\nTABLE\tTARGET\tREAD\tFILTERED\tWRITTEN\tREJECTED\tREPLACED\tDELETED\tIN TARGET\tCOMPARISON")
+	fmt.Fprintln(w, "\nTABLE\tTARGET\tREAD\tFILTERED\t"+strings.ToUpper(written)+"\tREJECTED\tREPLACED\tDELETED\tIN TARGET\tCOMPARISON")
 	for _, t := range tables[:min(len(tables), f.limit)] {
 		inTarget := "-"
 		if t.InTarget != nil {

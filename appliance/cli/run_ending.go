@@ -48,6 +48,9 @@ func (e ending) String() string {
 		rows = "at least " + rows
 	}
 	did := "Wrote " + rows + " to " + e.targets()
+	if handsOver(e.report) {
+		did = "Handed over " + rows + " to " + e.targets()
+	}
 	if e.target != "" {
 		did = "Copied " + rows + " to " + e.targets()
 	}

@@ -49,7 +49,7 @@ func (r scheduleRequest) createOnCluster(ctx context.Context, t *terminal, p clu
 	if err != nil {
 		return coded{exitUsage, err}
 	}
-	file, err := t.loadToSave(r.file, r.variables, times.Next(time.Now()))
+	file, err := t.loadToSave(ctx, p, r.file, r.variables, times.Next(time.Now()))
 	if err != nil {
 		return err
 	}

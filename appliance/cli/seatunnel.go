@@ -23,6 +23,7 @@ func compat(ctx context.Context, t *terminal, argv []string) int {
 	if err != nil || len(argv) == 0 || a.has("help") {
 		return compatUsageExit(t, err)
 	}
+	t.hostAsUser(a.jvm)
 	for _, w := range a.unknown {
 		if err := a.checkIgnorable(w); err != nil {
 			return compatUsageExit(t, err)

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
@@ -20,7 +21,7 @@ const connectorUsage = `Usage: seatunnel-connector.sh [options]
 `
 
 // compatConnector is seatunnel-connector.sh.
-func compatConnector(t *terminal, argv []string) int {
+func compatConnector(ctx context.Context, t *terminal, argv []string) int {
 	kind := ""
 	name := ""
 	list := false
@@ -60,7 +61,7 @@ func compatConnector(t *terminal, argv []string) int {
 	}
 	switch {
 	case name != "":
-		if err := showConnector(t, kind, name); err != nil {
+		if err := showConnector(ctx, t, kind, name); err != nil {
 			fmt.Fprintln(t.err, "error:", err)
 			return exitFailed
 		}

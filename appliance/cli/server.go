@@ -140,6 +140,7 @@ func showLink(t *terminal, logs config.Logs) func(url string) {
 
 func serve(ctx context.Context, t *terminal, r serverRequest, cfg *config.Config) error {
 	defer cloud.Enforce(cfg.Cloud)()
+	hostAsNode(cfg)
 	logs, err := joblog.Open(cfg.Logs, t.alsoLog(cfg.Logs))
 	if err != nil {
 		return err

@@ -33,6 +33,7 @@ type Facts struct {
 	Limits   []Limits
 	Certs    []Certificate
 	Drivers  Drivers
+	Hosted   map[string]HostedJar // by the name of the plugin in lower case
 	Secrets  Secrets
 	SignOn   []SignOn
 

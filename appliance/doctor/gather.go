@@ -51,7 +51,8 @@ func Gather(ctx context.Context, r Request) Facts {
 		}
 	}
 	f.Nodes, f.Status, f.Down = clusterFacts(ctx, c)
-	f.Drivers = driverFacts(ctx, c.Home, r.Unit)
+	f.Hosted = hostedJars(c)
+	f.Drivers = driverFacts(ctx, c.Home, r.Unit, len(f.Hosted) > 0)
 	f.Jobs = jobFacts(ctx, c, f.Status)
 	if c.Role == config.Client {
 		return f

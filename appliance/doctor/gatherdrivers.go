@@ -9,7 +9,11 @@ import (
 	"path/filepath"
 	"strings"
 
+	"seikan/appliance/config"
 	"seikan/engine/connector/framework/jvm"
+	"seikan/engine/connector/hosted"
+	"seikan/engine/manage/submit"
+	"seikan/engine/plugin"
 )
 
 // Drivers are the facts about Java and the jars that it would load. Without jars, Java is not looked at.
@@ -21,7 +25,7 @@ type Drivers struct {
 	NoJIT      bool // the unit has MemoryDenyWriteExecute
 }
 
-func driverFacts(ctx context.Context, home, unit string) (d Drivers) {
+func driverFacts(ctx context.Context, home, unit string, hostsConnectors bool) (d Drivers) {
 	for _, path := range jvm.Jars(home) {
 		jar, err := zip.OpenReader(path)
 		if err != nil {
@@ -33,7 +37,7 @@ func driverFacts(ctx context.Context, home, unit string) (d Drivers) {
 		}
 		_ = jar.Close()
 	}
-	if d.Names == nil {
+	if d.Names == nil && !hostsConnectors {
 		return d
 	}
 	java, err := jvm.Java()
@@ -50,4 +54,23 @@ func driverFacts(ctx context.Context, home, unit string) (d Drivers) {
 		d.NoJIT = strings.TrimSpace(string(setting)) == "yes"
 	}
 	return d
+}
+
+// hostedJars returns Facts.Hosted. It reads only the jars of the allowed plugins.
+func hostedJars(c *config.Config) map[string]HostedJar {
+	out := map[string]HostedJar{}
+	for _, h := range hosted.Installed(c.Home) {
+		if isNative := plugin.FindSpec(h.Kind, h.Name) != nil && plugin.FindHosted(h.Kind, h.Name) == nil; isNative {
+			continue
+		}
+		jar := HostedJar{Plugin: h.Name, Path: h.Jar}
+		if submit.HostedGrants(c.Hosted.Allow).Allows(h.Name) {
+			jar.SHA256, jar.Unreadable = h.Digest()
+		}
+		if c.Home == jvm.Home() {
+			jar.Incomplete = plugin.WhyNotHosted(h.Kind, h.Name)
+		}
+		out[strings.ToLower(h.Name)] = jar
+	}
+	return out
 }

@@ -26,6 +26,7 @@ func (s *Server) info() rpc.NodeInfo {
 		Release:          release.Current,
 		Commit:           s.commit,
 		Tags:             s.placement.tags.get(),
+		Hosted:           s.hostedPlugins(),
 		Slots:            slots,
 		MemoryBytes:      memoryLimit(s.Config),
 		Processors:       runtime.GOMAXPROCS(0),

@@ -36,8 +36,9 @@ type core struct {
 	serving  sync.WaitGroup // servers, which stop after all background work has ended
 	started  time.Time
 
-	hadGroups  atomic.Bool // what groupsNote says
-	asksGroups atomic.Bool // usesGroups is asking another node
+	jars       atomic.Value // see hostedPlugins
+	hadGroups  atomic.Bool  // what groupsNote says
+	asksGroups atomic.Bool  // usesGroups is asking another node
 }
 
 // assemble creates the parts of a node. Start fills in what they share.

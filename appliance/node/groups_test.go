@@ -54,11 +54,14 @@ func (c *teamTest) ok(err error) {
 	}
 }
 
-func newTeamTest(t *testing.T) *teamTest {
+func newTeamTest(t *testing.T, change ...func(*config.Config)) *teamTest {
 	c := &teamTest{tokens: map[string]string{}, testCluster: startCluster(t, 1, func(cfg *config.Config) {
 		cfg.HTTP = config.HTTP{Enabled: true, BindAddress: "127.0.0.1", MaxBodyBytes: 1 << 20}
 		cfg.RESTV1.Enabled = true
 		cfg.RESTV1.Groups = map[string]bool{"DATA": true}
+		for _, f := range change {
+			f(cfg)
+		}
 	})}
 	s, ctx := c.nodes[0], t.Context()
 	c.base = "http://" + s.HTTPAddr + web.APIPrefix

@@ -70,6 +70,9 @@ func (s *Server) isRestricted(ctx context.Context) (bool, error) {
 // usesGroups reports whether a node without the cluster key must be kept out: it would be given the key, and with it the rights of
 // an admin.
 func (s *Server) usesGroups() bool {
+	if s.hostedGrants().UsesGroups() {
+		return true
+	}
 	if !s.Raft.HasReplica() {
 		// The query may need a connection, whose handshake calls this function again if one side lacks the key.
 		if s.asksGroups.Swap(true) {

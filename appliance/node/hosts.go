@@ -12,6 +12,7 @@ import (
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/runtime/fault"
 	"seikan/engine/runtime/master"
@@ -91,7 +92,12 @@ func (h *hosts) locateVersion(ctx context.Context, trial savedjob.Trial) (*saved
 // locate says where a job would run if it were submitted to the worker at an address. It returns nil if any node will do.
 func (h *hosts) locate(ctx context.Context, row state.Job, file *job.File, submitted string) (*savedjob.Location, error) {
 	data, tags := h.declaredIn(ctx, file)
-	located, err := h.locator().Preview(ctx, row, data, tags, submitted)
+	locator := h.locator()
+	locator.Plugins = plan.ForeignPlugins(file)
+	if !submit.NodeGrants().Permits(state.CallerOf(ctx), locator.Plugins...) { // any node refuses the job
+		return nil, nil
+	}
+	located, err := locator.Preview(ctx, row, data, tags, submitted)
 	if err != nil {
 		return nil, err
 	}
@@ -99,6 +105,9 @@ func (h *hosts) locate(ctx context.Context, row state.Job, file *job.File, submi
 		return &savedjob.Location{Problem: secret.Mask(problem)}, nil
 	}
 	binding := located.Binding()
+	if binding == nil && located.Node != nil && len(locator.Plugins) > 0 {
+		return &savedjob.Location{Node: located.Node.Info.Addr}, nil
+	}
 	if binding == nil {
 		return nil, nil
 	}

@@ -30,7 +30,7 @@ var EnvSpec = &option.Spec{
 		{Key: MaxRowsKey, Group: option.Job, Type: option.Long, Min: 1, Max: 1 << 53, Since: "0.3.0",
 			Doc: "Stop each source after this many rows, for a trial. If the source has more, the report has a difference."},
 		{Key: "savemode.execute.location", Type: option.Enum, Choices: []string{"CLUSTER", "CLIENT"}, Default: "CLUSTER", NoEffect: "save modes always run as a task of the job.", Doc: "Where save modes run."},
-		{Key: "jars", Type: option.String, NoEffect: "every connector is built in.", Doc: "Files to add to the class path."},
+		{Key: "jars", Type: option.String, NoEffect: "jobs cannot bring jars; an administrator installs them.", Doc: "Files to add to the class path."},
 		{Key: "tag_filter", Group: option.Job, Type: option.Map, Doc: "Tags a worker must have to run this job."},
 		{Key: job.ParametersKey, Group: option.Job, Type: option.Map, Since: "0.3.0", Example: `{ region = "eu" }`,
 			Doc: "Variables with their defaults. A saved job fills them in at each start, so a single run can be given other values."},

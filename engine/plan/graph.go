@@ -86,7 +86,7 @@ func (n *node) resolveName(problems *conf.Diagnostics) bool {
 		return false
 	}
 	if missing, ok := catalog.Missing(n.kind, n.name); ok {
-		problems.Add(conf.Diagnostic{Code: "CFG-081", Pos: n.at, Label: "SeaTunnel has it, Seikan does not", Help: missing.Instead}.
+		problems.Add(conf.Diagnostic{Code: "CFG-081", Pos: n.at, Label: missing.Availability(), Help: missing.Instead}.
 			Saying("the %s %s is not supported", advice.Text(n.kind), missing.Name))
 		return false
 	}

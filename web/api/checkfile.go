@@ -103,7 +103,7 @@ func (a *API) checkJobFile(c *Call) error {
 		return err
 	case err != nil:
 	case depth == "syntax":
-		problems = slices.Concat(file.Warnings, plan.Review(file))
+		problems = slices.Concat(file.Warnings, submit.Review(file, submit.NodeGrants().Allows))
 	default:
 		problems = file.Warnings
 		if tried, err = a.tryOnItsNode(c, file, Trial{Kind: trialPlan, File: in}); err != nil {

@@ -37,6 +37,8 @@ func describePlan(ctx context.Context, p *plan.Plan) *Plan {
 			v := add("sink", s.Factory.Spec.Name, s.Tables[0].Options.Pos().Line, s.Inputs, tables)
 			d := pl.Deliver(s)
 			v.ExactlyOnce, v.Delivery = d.ExactlyOnce, d.Reason
+			v.Unverified = d.Unverified
+			out.Unverified = out.Unverified || d.Unverified
 			v.DeletesFirst = s.DeletesFirst(ctx)
 			out.ExactlyOnce = out.ExactlyOnce && d.ExactlyOnce
 			for _, t := range s.Tables {

@@ -66,7 +66,8 @@ type Fix struct {
 
 // Plan is what a job would do.
 type Plan struct {
-	ExactlyOnce bool         `json:"exactly_once"` // for all sinks
+	ExactlyOnce bool         `json:"exactly_once"`         // for all sinks
+	Unverified  bool         `json:"unverified,omitempty"` // for any sink, see PlanVertex
 	Streaming   bool         `json:"streaming"`
 	Slots       int          `json:"slots"` // it needs
 	SlotsFree   *int         `json:"slots_free"`
@@ -89,6 +90,7 @@ type PlanVertex struct {
 	Tables     []PlanTable `json:"tables"` // that it sends on, or writes
 	// ExactlyOnce and Delivery are the guarantee of a sink, and the reason for it.
 	ExactlyOnce bool     `json:"exactly_once,omitempty"`
+	Unverified  bool     `json:"unverified,omitempty"` // a hosted plugin is involved, so not even at-least-once is known
 	Delivery    string   `json:"delivery,omitempty"`
 	Creates     []string `json:"creates,omitempty"` // tables and directories that do not exist yet
 	Deletes     []string `json:"deletes,omitempty"` // existing data that the sink deletes
@@ -128,7 +130,7 @@ type PreviewTable struct {
 type Plugin struct {
 	Kind      string         `json:"kind"` // source, transform, sink or env
 	Name      string         `json:"name"`
-	Category  string         `json:"category"` // databases, queues, files, search, services, testing, transforms, or job for env
+	Category  string         `json:"category"` // databases, queues, files, search, services, testing, transforms, hosted, or job for env
 	Summary   string         `json:"summary"`
 	Doc       string         `json:"doc"`
 	Example   string         `json:"example"`

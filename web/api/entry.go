@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/report"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/plan"
 	"seikan/engine/runtime/master"
@@ -25,6 +26,7 @@ type entry struct {
 	older  bool // only the history knows it, and dag and parts are read when they are needed
 	// delivery is the weakest guarantee of the job's sinks; "": unknown.
 	delivery       string
+	hosted         []report.HostedPlugin
 	deliveryReason string
 	replaces       bool // see master.PlanSummary
 	outline        bool // row is one of state.Jobs.EndedOutlines, see withOutcome
@@ -64,6 +66,7 @@ func entryOfShape(text string) *entry {
 	if shape, err := master.ReadPlanSummary(text); err == nil && json.Unmarshal(shape.Dag, &e.dag) == nil {
 		e.delivery = shape.Delivery
 		e.deliveryReason = shape.DeliveryReason
+		e.hosted = shape.Hosted
 		e.replaces = shape.Replaces
 		e.flows = shape.Flows
 		e.job.JobSystems = savedjob.SystemsOfFlows(shape.Flows)

@@ -79,7 +79,7 @@ func (a *API) job(c *Call) error {
 	}
 	live := a.running(c.ctx())
 	out := JobDetails{Job: e.now(live), RestoredFrom: e.row.RestoredFrom, Runs: e.job.RunNo, Delivery: e.delivery,
-		DeliveryReason: e.deliveryReason, CheckpointsEvery: a.intervalOf(e).Milliseconds()}
+		DeliveryReason: e.deliveryReason, Hosted: e.hosted, CheckpointsEvery: a.intervalOf(e).Milliseconds()}
 	if binding := master.BindingOf(e.row); binding != nil {
 		out.Node, out.NodeReason = binding.At.Addr, binding.Why
 	}

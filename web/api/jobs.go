@@ -2,6 +2,7 @@ package api
 
 import (
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/report"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/plugin"
 )
@@ -80,10 +81,12 @@ type JobList struct {
 // JobDetails is what a job's page shows above its tabs.
 type JobDetails struct {
 	Job
-	Delivery     string `json:"delivery"` // exactly-once, at-least-once or best-effort; "": unknown
-	CheckpointMS *int64 `json:"checkpoint_ms"`
-	CheckpointID int64  `json:"checkpoint_id,omitempty"`
-	RestoredFrom string `json:"restored_from,omitempty"` // such as "savepoint 12"
+	Delivery string `json:"delivery"` // exactly-once, at-least-once, best-effort or unverified; "": unknown
+	// Hosted lists the connectors that run from jars. The rows of such a sink are only known to be handed over.
+	Hosted       []report.HostedPlugin `json:"hosted,omitempty"`
+	CheckpointMS *int64                `json:"checkpoint_ms"`
+	CheckpointID int64                 `json:"checkpoint_id,omitempty"`
+	RestoredFrom string                `json:"restored_from,omitempty"` // such as "savepoint 12"
 	// Node is the address of the node that runs the job because of local files that the nodes do not share. NodeReason is that of Plan.
 	Node       string `json:"node,omitempty"`
 	NodeReason string `json:"node_reason,omitempty"`

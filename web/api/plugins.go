@@ -1,8 +1,12 @@
 package api
 
 import (
+	"context"
+	"path/filepath"
 	"slices"
+	"time"
 
+	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -15,6 +19,9 @@ func (a *API) plugins(c *Call) error {
 	env.Category, env.Supported = "job", true
 	out := []Plugin{env}
 	for _, e := range catalog.All() {
+		if plugin.FindHosted(e.Kind, e.Name) != nil {
+			continue
+		}
 		p := Plugin{Kind: e.Kind, Name: e.Name, Options: []PluginOption{}, Rules: []string{}}
 		if e.Spec != nil {
 			p = c.describePlugin(e.Spec)
@@ -28,7 +35,33 @@ func (a *API) plugins(c *Call) error {
 		}
 		out = append(out, p)
 	}
-	return c.answer(out)
+	return c.answer(append(out, a.hostedPlugins(c)...))
+}
+
+// describeWithin limits how long a request waits for the options of hosted plugins. They are cached, so the next one gets further.
+const describeWithin = 15 * time.Second
+
+// hostedPlugins describes the plugins that this node runs from jars. Local mode has no editor and may have a hundred jars, so it
+// starts no JVMs for their options.
+func (a *API) hostedPlugins(c *Call) (out []Plugin) {
+	ctx, cancel := context.WithTimeout(c.ctx(), describeWithin)
+	defer cancel()
+	for _, h := range plugin.HostedPlugins() {
+		spec := catalog.HostedSpec(h)
+		var err error
+		if a.b.Control() != nil {
+			spec, err = catalog.DescribeHosted(ctx, h)
+		}
+		p := c.describePlugin(spec)
+		p.Category = spec.Category
+		p.Supported = true
+		p.Doc = "`" + filepath.Base(h.Jar) + "`"
+		if err != nil {
+			p.Doc += ": " + secret.Conceal(err.Error())
+		}
+		out = append(out, p)
+	}
+	return out
 }
 
 func guaranteeName(g plugin.Guarantee) string {

@@ -100,8 +100,8 @@ func (a *API) tryOnItsNode(c *Call, file *job.File, t Trial) (out TrialResult, e
 		return a.tryHere(ctx, file, t)
 	case at.Problem != "":
 		return unplaced(t, at.Problem)
-	// A file with a connection that the user cannot use fails on any node.
-	case at.Node == a.b.Addr() || !plan.FindsConnections(ctx, file, a.b.Control().Plugins()):
+	// A file with a connection that the user cannot use fails on any node. This one may lack the jar of a hosted plugin.
+	case at.Node == a.b.Addr(), len(plan.ForeignPlugins(file)) == 0 && !plan.FindsConnections(ctx, file, a.b.Control().Plugins()):
 		out, err = a.tryHere(ctx, file, t)
 	default:
 		within, cancel := context.WithTimeout(ctx, tryFor)
@@ -148,7 +148,7 @@ func (r *TrialResult) locate(at *savedjob.Location) {
 			r.Readiness.Findings = append(r.Readiness.Findings, Finding{Warning: true, Message: warning})
 		}
 	default:
-		if r.Plan != nil {
+		if r.Plan != nil && at.Why != "" {
 			r.Plan.Node, r.Plan.NodeReason = at.Node, at.Why
 		}
 		for i, p := range r.Problems {

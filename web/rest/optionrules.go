@@ -9,8 +9,10 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/catalog"
 )
 
 // optionRule describes the options of a plugin, as the forms of SeaTunnel's web UI expect it.
@@ -84,12 +86,19 @@ func (a *API) OptionRules(c *Call) error {
 	if spec == nil {
 		return refuse(http.StatusNotFound, "there is no %s called %q", kind, clip(name))
 	}
+	hosted := plugin.FindHosted(kind, name)
+	if hosted != nil {
+		if spec, err = catalog.DescribeHosted(c.Request().Context(), hosted); err != nil {
+			return refuse(http.StatusInternalServerError, "%s", secret.Conceal(err.Error()))
+		}
+	}
 	return c.json(struct {
 		Engine string     `json:"engineType"`
 		Kind   string     `json:"pluginType"`
 		Name   string     `json:"pluginName"`
 		Rule   optionRule `json:"optionRule"`
-	}{"seatunnel", kind, spec.Name, rulesOf(spec)})
+		Hosted bool       `json:"hosted,omitempty"`
+	}{"seatunnel", kind, spec.Name, rulesOf(spec), hosted != nil})
 }
 
 func rulesOf(spec *option.Spec) optionRule {

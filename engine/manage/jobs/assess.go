@@ -21,6 +21,8 @@ type Assessment struct {
 	// Planned indicates that the columns are known. Otherwise, Deviations has only those that the options show.
 	Planned    bool
 	Deviations []deviation.Finding
+	// Hosted has the names of the plugins that run from jars.
+	Hosted []string
 }
 
 // Assess is Check for a file whose servers may be out of reach. It also finds where the output differs from SeaTunnel's.
@@ -31,6 +33,11 @@ func (s *Service) Assess(ctx context.Context, d Draft) (a Assessment) {
 	if review := plan.Review(d.File); review.Err() != nil || problems.Err() != nil {
 		a.sort(append(problems, review...), false)
 		return a
+	}
+	for _, p := range plan.ForeignPlugins(d.File) {
+		if !slices.Contains(a.Hosted, p.Name) {
+			a.Hosted = append(a.Hosted, p.Name)
+		}
 	}
 	d.NeedsTargets = true
 	p, ofTargets, err := s.Check(ctx, d)

@@ -60,6 +60,9 @@ func (s *Service) Inspect(ctx context.Context, subject Subject) (*Inspection, er
 	if subject.Run.ID != "" && s.State == nil {
 		return nil, fmt.Errorf("the history of job %s cannot be read; give its job file instead", subject.Run.ID)
 	}
+	if err := s.checkHostedOfRun(ctx, subject.Run.ID, subject.File); err != nil {
+		return nil, err
+	}
 	common, err := s.forPlannedRun(subject.Run)
 	if err != nil {
 		return nil, err

@@ -86,7 +86,7 @@ func (s *Service) identityOfDraft(ctx context.Context, d Draft) (string, error) 
 
 // PlanRun plans a recorded run for the master, and warns if a new job adds rows a second time.
 func (s *Service) PlanRun(ctx context.Context, row state.Job, log *slog.Logger) (*plan.Plan, error) {
-	file, err := s.Open(row)
+	file, err := s.openRun(ctx, row)
 	if err != nil {
 		return nil, err
 	}
@@ -126,7 +126,7 @@ func (s *Service) AddsAgain(ctx context.Context, jobID string, p *plan.Plan) str
 
 // PlanStarted plans a run for the tasks on a node. The master has planned it before.
 func (s *Service) PlanStarted(ctx context.Context, row state.Job, log *slog.Logger) (*plan.Plan, error) {
-	file, err := s.Open(row)
+	file, err := s.openRun(ctx, row)
 	if err != nil {
 		return nil, err
 	}
@@ -317,6 +317,11 @@ func (s *Service) buildStored(ctx context.Context, row state.Job, file *job.File
 }
 
 func (s *Service) build(ctx context.Context, file *job.File, common plugin.Job) (*plan.Plan, error) {
+	done, err := s.admitHosted(ctx, file, common.Started)
+	if err != nil {
+		return nil, err
+	}
+	defer done()
 	p, err := plan.Build(ctx, file, common)
 	if err == nil {
 		p.Warnings = append(p.Warnings, deviation.Warnings(p)...)

@@ -30,8 +30,9 @@ type Finding struct {
 
 // GuaranteeChange is a sink that a new version gives another guarantee.
 type GuaranteeChange struct {
-	Sink        string `json:"sink"`         // its connection, or else its plugin
-	ExactlyOnce bool   `json:"exactly_once"` // in the new version
+	Sink        string `json:"sink"`                 // its connection, or else its plugin
+	ExactlyOnce bool   `json:"exactly_once"`         // in the new version
+	Unverified  bool   `json:"unverified,omitempty"` // see plan.Delivery
 	Reason      string `json:"reason"`
 }
 
@@ -102,8 +103,10 @@ func guaranteeChanges(old, now *plan.Plan) (changes []GuaranteeChange) {
 		was := old.Pipelines[i]
 		for k, sink := range is.Sinks[:min(len(was.Sinks), len(is.Sinks))] {
 			d := is.Explain(sink)
-			c := GuaranteeChange{Sink: cmp.Or(sink.Connection, sink.Factory.Spec.Name), ExactlyOnce: d.ExactlyOnce, Reason: d.Reason}
-			if d.ExactlyOnce != was.Deliver(was.Sinks[k]).ExactlyOnce && !slices.Contains(changes, c) {
+			c := GuaranteeChange{Sink: cmp.Or(sink.Connection, sink.Factory.Spec.Name), ExactlyOnce: d.ExactlyOnce, Unverified: d.Unverified, Reason: d.Reason}
+			before := was.Deliver(was.Sinks[k])
+			differs := d.ExactlyOnce != before.ExactlyOnce || (d.Unverified && !before.Unverified)
+			if differs && !slices.Contains(changes, c) {
 				changes = append(changes, c)
 			}
 		}

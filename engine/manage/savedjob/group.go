@@ -6,6 +6,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/manage/submit"
+	"seikan/engine/plan"
 )
 
 // groupOf returns the group that a job has after the caller of ctx has saved a version of it.
@@ -15,7 +16,7 @@ func (v *Service) groupOf(ctx context.Context, s state.SavedJob, requested *stri
 			return "", submit.Invalid("%v", err)
 		}
 	}
-	if used, err := v.Jobs.UsesGroups(ctx); err != nil || (!used && requested == nil) {
+	if used, err := v.Jobs.UsesGroups(ctx); err != nil || (!used && requested == nil && !submit.NodeGrants().UsesGroups()) {
 		return "", err
 	}
 	run.Text = fillStart(run.Text, v.Now())
@@ -27,7 +28,7 @@ func (v *Service) groupOf(ctx context.Context, s state.SavedJob, requested *stri
 	if err != nil {
 		return "", err
 	}
-	return state.CallerOf(ctx).GroupOfJob(s.Owned(), requested, connections)
+	return submit.NodeGrants().GroupOfJob(state.CallerOf(ctx), s.Owned(), requested, connections, plan.ForeignPlugins(file))
 }
 
 // checkGroup returns the error of groupOf, before a review connects to the systems of the version.

@@ -18,7 +18,6 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/manage/schedule"
 	"seikan/engine/manage/submit"
-	"seikan/engine/plan"
 )
 
 // maxValue is how many bytes the value of a parameter may have.
@@ -157,7 +156,7 @@ func (v *Service) checkGiven(run state.Submit, given map[string]string) error {
 	if err != nil {
 		return err
 	}
-	if err := plan.Check(file); err != nil {
+	if err := submit.Review(file, submit.NodeGrants().Allows).Err(); err != nil {
 		return submit.Invalid("the job cannot run with these values: %s", submit.HideSecrets(err.Error(), file.Root))
 	}
 	return nil

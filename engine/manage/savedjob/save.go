@@ -68,7 +68,8 @@ type Result struct {
 	Location *Location `json:"location,omitempty"`
 }
 
-// Location is the node of a job with local files that the nodes do not share.
+// Location is the node of a job with local files that the nodes do not share. Without Why, the node only plans the job, because it
+// has the hosted plugins.
 type Location struct {
 	Node string `json:"node,omitempty"` // its address; omitted with Problem
 	// Why is input, earlier_runs, moved, submitted or eligible.
@@ -171,7 +172,11 @@ func (v *Service) locate(ctx context.Context, s state.SavedJob, run state.Submit
 	if v.Locate == nil {
 		return nil, nil
 	}
-	return v.Locate(ctx, Trial{Job: v.trialRow(s, run), Node: run.Node})
+	at, err := v.Locate(ctx, Trial{Job: v.trialRow(s, run), Node: run.Node})
+	if at != nil && at.Why == "" && at.Problem == "" {
+		return nil, err
+	}
+	return at, err
 }
 
 // newVersion returns the version that a request saves, and completes the request's name.

@@ -8,6 +8,7 @@ import (
 	"seikan/db"
 	"seikan/db/state"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plan"
 )
 
 // GroupAddition describes the group of a connection, a job or a user, which nodes of earlier releases would ignore.
@@ -15,10 +16,11 @@ func GroupAddition(owner string) []option.Addition {
 	return []option.Addition{{Key: "group", Owner: owner, Since: "0.3.0"}}
 }
 
-// Group returns the group of the run that the caller of ctx submits: that of its ID, of its name, or of its connections. It
+// Group returns the group of the run that the caller of ctx submits: that of its ID, its name, its connections or its hosted plugins. It
 // returns a state.ErrForbidden if the caller is outside one of them, and a state.ErrConflict if they differ.
 func (j *Job) Group(ctx context.Context, jobs *state.Jobs) (state.RunGroup, error) {
-	if used, err := jobs.UsesGroups(db.Weak(ctx)); err != nil || !used {
+	plugins := plan.ForeignPlugins(j.File)
+	if used, err := jobs.UsesGroups(db.Weak(ctx)); err != nil || (!used && len(plugins) == 0) {
 		return state.RunGroup{}, err
 	}
 	name := j.Identity().String()
@@ -28,7 +30,7 @@ func (j *Job) Group(ctx context.Context, jobs *state.Jobs) (state.RunGroup, erro
 	if err := cmp.Or(jobErr, runErr, connectionsErr); err != nil {
 		return state.RunGroup{}, err
 	}
-	group, err := state.CallerOf(ctx).GroupOfJob(job, nil, append(connections, run))
+	group, err := NodeGrants().GroupOfJob(state.CallerOf(ctx), job, nil, append(connections, run), plugins)
 	if err != nil || group == "" {
 		return state.RunGroup{}, err
 	}

@@ -28,7 +28,7 @@ func Parse(r Request) (*Job, error) {
 	}
 	file, err := job.Parse("job."+r.Format, []byte(r.Text), opts)
 	if err == nil {
-		err = plan.Check(file)
+		err = Review(file, NodeGrants().Allows).Err()
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrInvalid, err)

@@ -32,7 +32,7 @@ func All() []Entry {
 	}
 	addUnsupported := func(kind, names string) {
 		for _, name := range strings.Fields(names) {
-			if plugin.FindSpec(kind, name) == nil {
+			if nativeSpec(kind, name) == nil {
 				out = append(out, entry(kind, name))
 			}
 		}
@@ -58,7 +58,7 @@ func Missing(kind, name string) (Entry, bool) {
 }
 
 func entry(kind, name string) Entry {
-	e := Entry{Kind: kind, Name: name, Spec: plugin.FindSpec(kind, name)}
+	e := Entry{Kind: kind, Name: name, Spec: nativeSpec(kind, name)}
 	category, seaTunnelName := find(kind, name)
 	e.Category = category
 	e.Supported = e.Spec != nil && e.Spec.Example != "" // a plugin that is registered only to be rejected has no example

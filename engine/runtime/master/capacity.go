@@ -124,7 +124,7 @@ func (c *nodeCapacity) excludes(j JobSnapshot) rejection {
 	case !release.Includes(cmp.Or(info.Release, release.Unreported), j.Summary.OldestRelease):
 		return rejection{has: "a release before " + j.Summary.OldestRelease + ", whose options and defaults the run uses"}
 	}
-	return rejection{}
+	return lacksJars(info, j.Summary.Hosted)
 }
 
 // rejects says why a task that needs this many slots cannot run here.
@@ -138,7 +138,11 @@ func (c *nodeCapacity) rejects(j JobSnapshot, slots int) rejection {
 	case info.Slots > 0 && c.slots+slots > info.Slots:
 		return rejection{has: fmt.Sprintf("fewer than %d free slots", slots)}
 	case !hasMemory && info.MemoryBytes > 0 && c.bytes+j.Summary.MemoryBytes > info.MemoryBytes:
-		return rejection{has: fmt.Sprintf("less than %d bytes of free memory (env memory.bytes)", j.Summary.MemoryBytes)}
+		settings := "env memory.bytes"
+		if len(j.Summary.Hosted) > 0 {
+			settings += ", plus a JVM with seatunnel.seikan.hosted-connectors.heap for each hosted connector"
+		}
+		return rejection{has: fmt.Sprintf("less than %d bytes of free memory (%s)", j.Summary.MemoryBytes, settings)}
 	}
 	return rejection{}
 }

@@ -106,6 +106,7 @@ type Choice struct {
 type nodeFacts struct {
 	job       string // as an argument of seikan job move
 	data      plan.LocalData
+	plugins   []plan.ForeignPlugin
 	tags      map[string]string // env.tag_filter
 	nodes     []*Examined       // that have answered, sorted by address
 	offline   []string          // addresses of the members that have not

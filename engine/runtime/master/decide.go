@@ -152,6 +152,8 @@ func (d *decider) decideWaiting(j JobSnapshot) {
 		d.emit(Move{j.Job.ID, advanceTo(j, state.Running)})
 	case j.Summary.Binding != nil && !onlyLacksCapacity: // its node is offline or draining, as in a reboot
 		d.queue(j, reason)
+	case len(j.Summary.Hosted) > 0 && !onlyLacksCapacity: // the nodes with its jars are away
+		d.queue(j, reason)
 	case mayWait && onlyLacksCapacity:
 		d.awaitCapacity(j, reason)
 	case mayWait: // a job that lacks more than capacity must not block the queue

@@ -28,6 +28,8 @@ type Hosts interface {
 	Members() []Member
 	// Declared returns the local data and the tag filter that the file of a job names.
 	Declared(ctx context.Context, job state.Job) (plan.LocalData, map[string]string, error)
+	// ForeignPlugins is plan.ForeignPlugins for the file of a job.
+	ForeignPlugins(job state.Job) []plan.ForeignPlugin
 	// Examine asks a node what it has at paths. It fails while the node cannot plan jobs.
 	Examine(ctx context.Context, addr string, paths []string) (*Examined, error)
 	// Plan calls Cluster.PlanJob on a node.
@@ -41,6 +43,8 @@ type Locator struct {
 	Jobs  *state.Jobs
 	Hosts Hosts
 	Self  string // this node's ID
+	// Plugins are the hosted plugins that the node must have.
+	Plugins []plan.ForeignPlugin
 
 	hasLeft func(TaskLocation) bool // nil outside the master
 }
@@ -73,10 +77,10 @@ const (
 )
 
 // Preview chooses the node of a job as if it were submitted to the worker at an address now. It changes nothing. The result is the zero
-// value if the job's file names no local data, or during an upgrade.
+// value if the job's file names neither local data nor hosted plugins, or during an upgrade.
 func (l Locator) Preview(ctx context.Context, job state.Job, data plan.LocalData, tags map[string]string, submitted string) (Located, error) {
 	if data.Reason == "" {
-		return Located{}, nil
+		return l.chooseHost(ctx, tags)
 	}
 	key, err := l.Jobs.KeyOf(ctx, job)
 	if err != nil {
@@ -101,7 +105,8 @@ func (l Locator) Preview(ctx context.Context, job state.Job, data plan.LocalData
 		paths = append(paths, f.earlier.Paths...)
 	}
 	f.nodes, f.offline = l.examine(ctx, members, paths)
-	out.Choice = f.choose()
+	f.plugins = l.Plugins
+	out.Choice = f.withHosted(f.choose())
 	return out, ctx.Err()
 }
 
@@ -118,7 +123,7 @@ func (l Locator) loosenIfReplaced(ctx context.Context, earlier *jobNode, members
 // locate chooses the node of a job that was submitted.
 func (l Locator) locate(ctx context.Context, job state.Job, data plan.LocalData, tags map[string]string) (Located, error) {
 	if data.Reason == "" {
-		return Located{}, nil
+		return l.chooseHost(ctx, tags)
 	}
 	submitted, err := l.Jobs.SubmitNode(ctx, job.ID)
 	if err != nil {
@@ -262,7 +267,7 @@ func onlyNodeOf(text string) (at TaskLocation, found bool) {
 
 // record stores the chosen node for the later runs of the job. The error is state.ErrConflict if the job has got another node since.
 func (l Locator) record(ctx context.Context, located Located) error {
-	if located.Node == nil {
+	if located.Node == nil || located.facts.data.Reason == "" {
 		return nil
 	}
 	detail := ""

@@ -86,7 +86,7 @@ func (c *Cluster) PlanJob(ctx context.Context, jobs *state.Jobs, job state.Job) 
 	return out
 }
 
-// plan plans a job on the node that has its local data, or here if it has none. If wait is set, it says why the job must be planned
+// plan plans a job on the node that has its local data and hosted plugins, or else here. If wait is set, it says why the job must be planned
 // again later. An error is not the job's fault.
 func (p *planner) plan(ctx context.Context, job state.Job) (out Planned, wait Wait, err error) {
 	hosts := p.cluster.Hosts
@@ -94,13 +94,14 @@ func (p *planner) plan(ctx context.Context, job state.Job) (out Planned, wait Wa
 		return p.cluster.PlanJob(ctx, p.jobs, job), Wait{}, nil
 	}
 	data, tags, unreadable := hosts.Declared(ctx, job)
-	if data.Reason == "" || unreadable != nil { // planning reports a file that cannot be read
+	plugins := hosts.ForeignPlugins(job)
+	if (data.Reason == "" && len(plugins) == 0) || unreadable != nil { // planning reports a file that cannot be read
 		out = p.planAnywhere(ctx, job)
 		if data = out.data; data.Reason == "" {
 			return out, Wait{}, nil
 		}
 	}
-	locator := Locator{Jobs: p.jobs, Hosts: hosts, Self: p.cluster.Node, hasLeft: p.hasLeft}
+	locator := Locator{Jobs: p.jobs, Hosts: hosts, Self: p.cluster.Node, Plugins: plugins, hasLeft: p.hasLeft}
 	located, err := locator.locate(ctx, job, data, tags)
 	switch {
 	case err != nil || !located.Wait.IsZero():

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/runtime/rpc"
 )
@@ -161,7 +162,7 @@ type PlanSummary struct {
 	Servers []string `json:"servers,omitempty"`
 	// Connections are the named connections of a batch job, sorted. Releases before 0.5.0 leave it empty.
 	Connections []string `json:"connections,omitempty"`
-	// Delivery is the weakest guarantee of all sinks, for display: exactly-once, at-least-once or best-effort.
+	// Delivery is the weakest guarantee of all sinks, for display: exactly-once, at-least-once, best-effort or Unverified.
 	Delivery string `json:"delivery,omitempty"`
 	// DeliveryReason says, for display, why a sink does not get its rows exactly once.
 	DeliveryReason string `json:"delivery_reason,omitempty"`
@@ -177,6 +178,8 @@ type PlanSummary struct {
 	LocalRelease string `json:"local_release,omitempty"`
 	// Binding is the node that has planned the job, and runs all of it. It is nil unless the job has local data that the nodes do not share.
 	Binding *Binding `json:"binding,omitempty"`
+	// Hosted has the jars with which the run was planned. MemoryBytes includes their JVMs.
+	Hosted []report.HostedPlugin `json:"hosted,omitempty"`
 }
 
 // PipelineSummary is one pipeline of a plan.

@@ -33,6 +33,7 @@ func Summarize(p *plan.Plan) *PlanSummary {
 		Overwrites:          pluginsOf(p, func(s *plan.SinkNode) bool { return s.Overwrites }),
 		Ledgers:             pluginsOf(p, func(s *plan.SinkNode) bool { return s.Guarantee == plugin.Ledger }),
 	}
+	s.addHosted(p)
 	s.Servers = serversOf(s.Flows)
 	if !p.Env.Streaming {
 		s.Connections = p.Connections

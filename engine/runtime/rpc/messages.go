@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/runtime/checkpoint"
@@ -180,6 +181,8 @@ type NodeInfo struct {
 	LowDisk string `json:"low_disk,omitempty"`
 	// Waits is why it takes no new tasks at the moment, "" if it does.
 	Waits string `json:"waits,omitempty"`
+	// Hosted lists the hosted plugins that are installed and allowed there.
+	Hosted []report.HostedPlugin `json:"hosted,omitempty"`
 }
 
 // Report is what a worker sends on every change, and at least every second.
