@@ -66,13 +66,14 @@ export function ConnectorList({ groups, open, text, onText }: Props) {
   )
 }
 
-const titles: Record<string, 'databases' | 'queues' | 'files' | 'searching' | 'services' | 'testing' | 'transforms' | 'job' | 'missing'> = {
+const titles: Record<string, 'databases' | 'queues' | 'files' | 'searching' | 'services' | 'testing' | 'hosted' | 'transforms' | 'job' | 'missing'> = {
   databases: 'databases',
   queues: 'queues',
   files: 'files',
   search: 'searching',
   services: 'services',
   testing: 'testing',
+  hosted: 'hosted',
   transforms: 'transforms',
   job: 'job',
   missing: 'missing',

@@ -15,7 +15,7 @@ export interface Group {
   connectors: Connector[]
 }
 
-const order = ['databases', 'queues', 'files', 'search', 'services', 'testing', 'transforms', 'job']
+const order = ['databases', 'queues', 'files', 'search', 'services', 'testing', 'hosted', 'transforms', 'job']
 
 /** The list of connectors by category. What only SeaTunnel has comes last. */
 export function groupsOf(plugins: readonly Plugin[]): Group[] {

@@ -1,10 +1,11 @@
 import type { JobDetails } from '../api/client'
 import { useText } from './text'
 
-const names: Record<string, 'exactlyOnce' | 'atLeastOnce' | 'bestEffort'> = {
+const names: Record<string, 'exactlyOnce' | 'atLeastOnce' | 'bestEffort' | 'unverified'> = {
   'exactly-once': 'exactlyOnce',
   'at-least-once': 'atLeastOnce',
   'best-effort': 'bestEffort',
+  unverified: 'unverified',
 }
 
 /** The guarantee of a run. One below exactly once unfolds to its reason. */
@@ -16,7 +17,7 @@ export function Delivery({ job }: { job: JobDetails }) {
   return (
     <details className="delivery-why">
       <summary>{t(name)}</summary>
-      <p>{t('because', { reason: job.delivery_reason })}</p>
+      <p>{name === 'unverified' ? t('asConnectorGives') : t('because', { reason: job.delivery_reason })}</p>
     </details>
   )
 }

@@ -6,6 +6,7 @@ import { Age } from '../components/Time'
 import { useFormat } from '../i18n/format'
 import { useNow } from '../i18n/now'
 import { Delivery } from './Delivery'
+import { handsOver } from './hosted'
 import { sectionLink } from './tabs'
 import { useText } from './text'
 
@@ -24,7 +25,7 @@ export function JobFacts({ job }: { job: JobDetails }) {
           {format.number(job.source_rows_per_s ?? 0)}
         </Fact>
       )}
-      <Fact name={t('written')} unit={t('rowsPerS')} off={stalled} live>
+      <Fact name={t(handsOver(job) ? 'handedOver' : 'written')} unit={t('rowsPerS')} off={stalled} live>
         {format.number(job.sink_rows_per_s ?? 0)}
       </Fact>
       {job.lag_ms !== undefined && (
@@ -39,7 +40,7 @@ export function JobFacts({ job }: { job: JobDetails }) {
           <Delivery job={job} />
         </Fact>
       )}
-      <Fact name={t('totalWritten')} live>
+      <Fact name={t(handsOver(job) ? 'rowsHandedOver' : 'totalWritten')} live>
         {format.number(job.sink_rows)}
       </Fact>
       {lacksRows && <Rejected job={job} />}

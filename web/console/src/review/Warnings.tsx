@@ -54,8 +54,8 @@ export function Warnings({ trial: { job, result, check } }: { trial: Trial }) {
           {statement && <Command text={`${statement};`} />}
         </Warning>
       ))}
-      {plan?.guarantees?.map(({ sink, exactly_once, reason }) => (
-        <Warning key={sink + reason} icon={TriangleAlertIcon} title={t(exactly_once ? 'nowExactlyOnce' : 'nowAtLeastOnce', { sink })}>
+      {plan?.guarantees?.map(({ sink, exactly_once, unverified, reason }) => (
+        <Warning key={sink + reason} icon={TriangleAlertIcon} title={t(unverified ? 'nowUnverified' : exactly_once ? 'nowExactlyOnce' : 'nowAtLeastOnce', { sink })}>
           <p>{t('because', { reason })}</p>
         </Warning>
       ))}

@@ -108,6 +108,7 @@ export default {
   filterGaps: 'The filter leaves gaps between runs',
   mayFail: 'The next run may fail',
   nowExactlyOnce: 'Rows will reach {{sink}} exactly once',
+  nowUnverified: 'Delivery to {{sink}} will no longer be verified',
   nowAtLeastOnce: 'Rows will reach {{sink}} at least once instead of exactly once',
   because: 'Reason: {{reason}}.',
   wouldFail: 'A run would fail now',

@@ -104,6 +104,7 @@ export default {
   filterGaps: '过滤条件会在两次运行之间遗漏数据',
   mayFail: '下次运行可能失败',
   nowExactlyOnce: '数据将精确一次写入 {{sink}}',
+  nowUnverified: '写入 {{sink}} 的保证将变为未经验证',
   nowAtLeastOnce: '写入 {{sink}} 的保证将从精确一次变为至少一次',
   because: '原因：{{reason}}。',
   wouldFail: '现在运行会失败',

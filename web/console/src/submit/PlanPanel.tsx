@@ -52,8 +52,8 @@ export function PlanPanel({ checks: { planned, planCurrent, planning }, wrongLin
       <div className={plan.exactly_once ? 'promise' : 'promise weak'}>
         <ShieldIcon className="i" aria-hidden />
         <div>
-          <h2>{plan.exactly_once ? t('exactlyOnce') : t('atLeastOnce')}</h2>
-          <p>{plan.exactly_once ? t('exactlyOnceHint') : t('atLeastOnceHint')}</p>
+          <h2>{plan.exactly_once ? t('exactlyOnce') : t(plan.unverified ? 'unverified' : 'atLeastOnce')}</h2>
+          <p>{plan.exactly_once ? t('exactlyOnceHint') : t(plan.unverified ? 'unverifiedHint' : 'atLeastOnceHint')}</p>
         </div>
       </div>
       <ol className="steps">

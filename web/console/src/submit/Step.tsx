@@ -29,7 +29,7 @@ export function Step({ vertex: v }: { vertex: PlanVertex }) {
           {sink && (
             <span className={v.exactly_once ? 'status finished push' : 'status waiting push'}>
               <ShieldIcon className="i" aria-hidden />
-              {v.exactly_once ? t('once') : t('atLeast')}
+              {v.exactly_once ? t('once') : t(v.unverified ? 'unverified' : 'atLeast')}
             </span>
           )}
         </header>

@@ -15,9 +15,10 @@ export function begin(plugins: readonly Plugin[], names: { source?: string; sink
   })
   if (!source || !sink) return undefined
   const follows = names.source?.endsWith('-CDC')
+  const hosted = plugins.some(p => p.category === 'hosted' && p.name === (p.kind === 'source' ? names.source : names.sink))
   return `env {
   job.name = "${names.source ?? 'FakeSource'}-to-${names.sink ?? 'Console'}"
-  job.mode = "${follows ? 'STREAMING' : 'BATCH'}"${follows ? '\n  mirror = true' : ''}
+  job.mode = "${follows ? 'STREAMING' : 'BATCH'}"${follows && !hosted ? '\n  mirror = true' : ''}
 }
 
 source {

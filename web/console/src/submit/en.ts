@@ -45,6 +45,8 @@ export default {
   updatePlan: 'Update plan',
   exactlyOnce: 'Exactly-once delivery',
   exactlyOnceHint: 'A failure neither loses nor duplicates rows.',
+  unverified: 'Not verified',
+  unverifiedHint: 'The job uses a hosted connector. Delivery is as the connector gives.',
   atLeastOnce: 'At-least-once delivery',
   atLeastOnceHint: 'After a failure, some rows may be written again. Each sink below says why.',
   once: 'Exactly once',

@@ -48,6 +48,8 @@ export default {
   updatePlan: '更新计划',
   exactlyOnce: '精确一次写入',
   exactlyOnceHint: '发生故障时数据不丢不重。',
+  unverified: '未经验证',
+  unverifiedHint: '作业使用了托管连接器，写入保证取决于连接器本身。',
   atLeastOnce: '至少一次写入',
   atLeastOnceHint: '发生故障后，部分数据可能重复写入。原因见下方各目标端。',
   once: '精确一次',

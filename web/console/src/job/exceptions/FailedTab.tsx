@@ -5,6 +5,7 @@ import { useFormat } from '../../i18n/format'
 import { Bones } from '../Bones'
 import { Delivery } from '../Delivery'
 import { RunStrip } from '../runs/RunStrip'
+import { handsOver } from '../hosted'
 import { useText } from '../text'
 import { ChangesSince } from './ChangesSince'
 import { Trouble } from './ExceptionsTab'
@@ -79,7 +80,7 @@ function ThisRun({ job }: { job: JobDetails }) {
       <dl className="pairs">
         <dt>{t('read')}</dt>
         <dd>{t('rows', { rows: format.number(job.source_rows), count: job.source_rows })}</dd>
-        <dt>{t('written')}</dt>
+        <dt>{t(handsOver(job) ? 'handedOver' : 'written')}</dt>
         <dd>{t('rows', { rows: format.number(job.sink_rows), count: job.sink_rows })}</dd>
         {job.rejected_rows > 0 && (
           <>

@@ -5,6 +5,7 @@ import type { JobDetails, ReportLine, ReportSummary, TableStats } from '../../ap
 import { Status } from '../../components/Status'
 import { type Column, Table } from '../../components/Table'
 import { useFormat } from '../../i18n/format'
+import { handsOver } from '../hosted'
 import { TableState } from '../tables/columns'
 import { CopyAgainButton } from '../tables/CopyAgain'
 import { useText } from './text'
@@ -59,7 +60,7 @@ export function Lines({ job, summary, expand, copyAgain }: Props) {
     { id: 'target', title: t('target'), className: 'dim wide2', cell: ({ line }) => line && <Target line={line} /> },
     count('read', 'wide'),
     summary.total.filtered > 0 && count('filtered', 'wide'),
-    count('written'),
+    { ...count('written'), title: t(handsOver(job) ? 'handedOver' : 'written') },
     count('rejected'),
     explained('replaced'),
     summary.total.deleted > 0 && explained('deleted'),

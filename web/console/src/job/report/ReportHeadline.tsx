@@ -6,6 +6,7 @@ import { csvOf } from '../../events/csv'
 import { type Formats, useFormat } from '../../i18n/format'
 import { type Download, DownloadMenu } from '../DownloadMenu'
 import { Headline } from '../Headline'
+import { handsOver } from '../hosted'
 import { isInterrupted, needsAttention } from './outcome'
 import { useText } from './text'
 
@@ -37,6 +38,7 @@ function titleOf(t: Translate, { job, summary, tables: { counts } }: Facts): str
     if (!rejected) return t('following', { count: following })
     return t('followingRejected', { count: following, rejected: t('rowsRejected', { count: rejected }) })
   }
+  if (handsOver(job)) return t('handedOverOf', { written, count: read })
   if (rejected) return t('writtenRejected', { written, count: read, rejected })
   const inTarget = summary.total.in_target
   if (summary.findings.some(finding => finding.code === 'rows_missing') && !summary.verdicts.rows_match) {
@@ -63,6 +65,8 @@ function detailsOf(t: Translate, format: Formats, { job, summary }: Facts): stri
   if (summary.compared_ms) out.push(t('comparedAt', { time: format.time(summary.compared_ms) }))
   else if (counted && job.finished_ms) out.push(t('countedAt', { time: format.time(job.finished_ms) }))
   if (uncounted) out.push(t('uncompared', { count: uncounted }))
+  const jars = new Set(job.hosted?.map(plugin => plugin.jar))
+  if (jars.size) out.push(t('hostedJars', { jars: format.list([...jars]) }))
   return out
 }
 

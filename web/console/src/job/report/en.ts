@@ -58,6 +58,10 @@ export default {
   target: 'Target table',
   read: 'Read',
   filtered: 'Filtered',
+  handedOver: 'Handed over',
+  handedOverOf_one: '{{written}} of {{count}} row handed over',
+  handedOverOf_other: '{{written}} of {{count}} rows handed over',
+  hostedJars: 'Hosted from {{jars}}. The guarantee is as the connector gives; not verified.',
   written: 'Written',
   rejected: 'Rejected',
   replaced: 'Replaced',
@@ -107,6 +111,7 @@ export default {
   copySQL: 'Copy SQL',
 
   kind_rows_rejected: 'Rows rejected',
+  kind_connector_error: 'Connector logged an error',
   kind_rows_replaced: 'Rows replaced',
   kind_rows_missing: 'Rows missing',
   kind_rows_extra: 'Extra rows',

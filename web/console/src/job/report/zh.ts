@@ -47,6 +47,9 @@ export default {
   target: '目标表',
   read: '已读取',
   filtered: '已过滤',
+  handedOver: '已移交',
+  handedOverOf_other: '已移交 {{written}} 条，共读取 {{count}} 条',
+  hostedJars: '托管连接器：{{jars}}。写入保证取决于连接器本身，未经验证。',
   written: '已写入',
   rejected: '脏数据',
   replaced: '被覆盖',
@@ -88,6 +91,7 @@ export default {
   copySQL: '复制 SQL',
 
   kind_rows_rejected: '脏数据',
+  kind_connector_error: '连接器记录了错误',
   kind_rows_replaced: '数据被覆盖',
   kind_rows_missing: '数据缺失',
   kind_rows_extra: '多余的数据',

@@ -10,6 +10,7 @@ import { Table } from '../../components/Table'
 import { useFormat } from '../../i18n/format'
 import { usePages } from '../pages'
 import { SearchField } from '../SearchField'
+import { handsOver } from '../hosted'
 import { tableStates, useColumns } from './columns'
 import { useText } from './text'
 
@@ -37,6 +38,7 @@ export function TableList({ job, copying = false, copyAgain, children }: Props) 
   const columns = useColumns({
     running: job.state === 'running',
     copying,
+    handedOver: handsOver(job),
     streaming: job.job_mode === 'STREAMING',
     verified: !!rows?.some(row => row.equal_ms),
     copyAgain,

@@ -27,12 +27,13 @@ interface Options {
   copying: boolean
   streaming: boolean
   verified: boolean
+  handedOver: boolean
   /** Only for tables that can be copied again. */
   copyAgain?: (table: TableStats) => void
 }
 
 /** The columns that say something about a job in its present phase. */
-export function useColumns({ running, copying, streaming, verified, copyAgain }: Options): Column<TableStats>[] {
+export function useColumns({ running, copying, streaming, verified, handedOver, copyAgain }: Options): Column<TableStats>[] {
   const t = useText()
   const format = useFormat()
   return useMemo(() => {
@@ -48,7 +49,7 @@ export function useColumns({ running, copying, streaming, verified, copyAgain }:
       { id: 'target', title: t('target'), className: 'wide dim', cell: row => <span translate="no">{row.target_tables?.join(', ') ?? '–'}</span> },
       copying && { id: 'snapshot', title: t('snapshot'), className: 'wide dim nowrap', cell: row => <Progress table={row} /> },
       ...(copying ? [] : streaming ? (['inserts', 'updates', 'deletes'] as const).map(kind => count(kind, t(kind), 'wide2')) : [count('source_rows', t('read'))]),
-      count('sink_rows', t('written'), ''),
+      count('sink_rows', t(handedOver ? 'handedOver' : 'written'), ''),
       running ? count('rows_per_s', t('rate')) : { id: 'size', title: t('size'), className: 'right wide', cell: row => format.bytes(row.sink_bytes || row.source_bytes) },
       running && streaming && { id: 'lag', title: t('lag'), className: 'right wide nowrap', cell: row => (typeof row.lag_ms === 'number' ? format.duration(row.lag_ms) : '–') },
       { id: 'rejected', title: t('rejected'), className: 'right wide', cell: row => <span className={row.rejected_rows ? 'waiting strong' : undefined}>{format.number(row.rejected_rows)}</span> },
@@ -62,7 +63,7 @@ export function useColumns({ running, copying, streaming, verified, copyAgain }:
       },
     ]
     return all.filter(column => !!column)
-  }, [t, format, running, copying, streaming, verified, copyAgain])
+  }, [t, format, running, copying, streaming, verified, handedOver, copyAgain])
 }
 
 /** The state of a table: icon, word and color. */

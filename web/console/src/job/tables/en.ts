@@ -34,6 +34,7 @@ export default {
   about: 'About {{rows}} rows',
   soFar: '{{rows}} rows so far',
   read: 'Read',
+  handedOver: 'Rows handed over',
   written: 'Rows written',
   rate: 'Rows/s',
   inserts: 'Inserts',

@@ -34,6 +34,7 @@ export default {
   about: '约 {{rows}} 条',
   soFar: '已同步 {{rows}} 条',
   read: '已读取',
+  handedOver: '已移交',
   written: '已写入',
   rate: '条/秒',
   inserts: '插入',

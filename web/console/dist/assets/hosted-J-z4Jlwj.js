@@ -1,0 +1,1 @@
+var e=e=>!!e.hosted?.some(e=>e.kind===`sink`);export{e as t};
