@@ -79,13 +79,13 @@ func describeHosted(w io.Writer, h *plugin.Hosted) {
 }
 
 // handsOver reports whether a run has a hosted sink, whose rows are not known to be written.
-func handsOver(r *report.Report) bool {
-	return r != nil && slices.ContainsFunc(r.Hosted, func(h report.HostedPlugin) bool { return h.Kind == "sink" })
+func handsOver(plugins []report.HostedPlugin) bool {
+	return slices.ContainsFunc(plugins, func(h report.HostedPlugin) bool { return h.Kind == "sink" })
 }
 
-// writtenIn returns the word for the rows that the sinks of a run have taken. r may be nil.
-func writtenIn(r *report.Report) string {
-	if handsOver(r) {
+// writtenBy returns the word for the rows that the sinks of a run have taken.
+func writtenBy(plugins []report.HostedPlugin) string {
+	if handsOver(plugins) {
 		return "handed over"
 	}
 	return "written"

@@ -35,33 +35,34 @@ func showJobCommand(t *terminal, output *string, with jobOpener) *cobra.Command 
 
 // jobView is a job as -o json prints it. Times are null until they are known.
 type jobView struct {
-	ID              string           `json:"id"`
-	Name            string           `json:"name"`
-	Mode            string           `json:"mode"`
-	Status          state.Status     `json:"status"`
-	Submitted       time.Time        `json:"submitted"`
-	Started         *time.Time       `json:"started"`
-	Finished        *time.Time       `json:"finished"`
-	Run             int64            `json:"run"`
-	Read            int64            `json:"read"`
-	Written         int64            `json:"written"`
-	Rejected        int64            `json:"rejected,omitempty"`
-	LagMS           *int64           `json:"lag_ms,omitempty"`
-	StalledMS       int64            `json:"stalled_ms,omitempty"`
-	Error           string           `json:"error,omitempty"`
-	Waiting         string           `json:"waiting,omitempty"` // what the job, or a part of it, is waiting for
-	Node            string           `json:"node,omitempty"`    // that runs the job because of its local files
-	NodeReason      string           `json:"node_reason,omitempty"`
-	TablesOutOfSync int              `json:"tables_out_of_sync,omitempty"`
-	TablesFailed    int              `json:"tables_failed,omitempty"`
-	Counters        map[string]int64 `json:"counters,omitempty"`
-	Tables          []state.Table    `json:"tables,omitempty"`
-	Report          *report.Report   `json:"report,omitempty"` // of its current or last run
-	Pipelines       []pipelineView   `json:"pipelines,omitempty"`
-	Checkpoints     []checkpointView `json:"checkpoints,omitempty"`
-	Runs            []runView        `json:"runs,omitempty"`
-	Events          []eventView      `json:"events,omitempty"`
-	Resumed         *jobView         `json:"resumed,omitempty"` // the interrupted job that the same command has completed first
+	ID              string                `json:"id"`
+	Name            string                `json:"name"`
+	Mode            string                `json:"mode"`
+	Status          state.Status          `json:"status"`
+	Submitted       time.Time             `json:"submitted"`
+	Started         *time.Time            `json:"started"`
+	Finished        *time.Time            `json:"finished"`
+	Run             int64                 `json:"run"`
+	Read            int64                 `json:"read"`
+	Written         int64                 `json:"written"`
+	Rejected        int64                 `json:"rejected,omitempty"`
+	LagMS           *int64                `json:"lag_ms,omitempty"`
+	StalledMS       int64                 `json:"stalled_ms,omitempty"`
+	Error           string                `json:"error,omitempty"`
+	Waiting         string                `json:"waiting,omitempty"` // what the job, or a part of it, is waiting for
+	Node            string                `json:"node,omitempty"`    // that runs the job because of its local files
+	NodeReason      string                `json:"node_reason,omitempty"`
+	TablesOutOfSync int                   `json:"tables_out_of_sync,omitempty"`
+	TablesFailed    int                   `json:"tables_failed,omitempty"`
+	Counters        map[string]int64      `json:"counters,omitempty"`
+	Tables          []state.Table         `json:"tables,omitempty"`
+	Hosted          []report.HostedPlugin `json:"hosted,omitempty"`
+	Report          *report.Report        `json:"report,omitempty"` // of its current or last run
+	Pipelines       []pipelineView        `json:"pipelines,omitempty"`
+	Checkpoints     []checkpointView      `json:"checkpoints,omitempty"`
+	Runs            []runView             `json:"runs,omitempty"`
+	Events          []eventView           `json:"events,omitempty"`
+	Resumed         *jobView              `json:"resumed,omitempty"` // the interrupted job that the same command has completed first
 }
 
 type pipelineView struct {
@@ -130,6 +131,9 @@ func fullView(ctx context.Context, l jobStore, id string) (jobView, error) {
 	v, err := viewJob(ctx, l, j)
 	if err != nil {
 		return v, err
+	}
+	if summary, err := master.ReadPlanSummary(j.Shape); err == nil {
+		v.Hosted = summary.Hosted
 	}
 	if binding := master.BindingOf(j); binding != nil {
 		v.Node, v.NodeReason = binding.At.Addr, binding.Why
@@ -240,7 +244,7 @@ func (v *jobView) print(t *terminal) {
 	}
 	fmt.Fprintf(t.out, "%s  %s  %s  %s\n", v.ID, v.Name, v.Mode, v.Status)
 	fmt.Fprintf(t.out, "  submitted %s, finished %s, run %d\n", at(v.Submitted), orDash(v.Finished), v.Run)
-	fmt.Fprintf(t.out, "  read %s, %s %s\n", counted(v.Read, "row"), writtenIn(v.Report), counted(v.Written, "row"))
+	fmt.Fprintf(t.out, "  read %s, %s %s\n", counted(v.Read, "row"), writtenBy(v.Hosted), counted(v.Written, "row"))
 	if v.Node != "" {
 		fmt.Fprintf(t.out, "  local files on node %s\n", master.Binding{At: master.TaskLocation{Addr: v.Node}, Why: v.NodeReason})
 	}

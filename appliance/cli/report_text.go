@@ -32,7 +32,7 @@ func (f reportText) of(r report.Report) string {
 	if f.allTables {
 		tables = append(tables, others...)
 	}
-	f.writeTables(&b, tables, writtenIn(&r))
+	f.writeTables(&b, tables, writtenBy(r.Hosted))
 	writeHosted(&b, r)
 	f.writeAllDifferences(&b, r)
 	return b.String()
@@ -51,7 +51,7 @@ func (f reportText) brief(r report.Report) string {
 			continue
 		}
 		if column.header == "WRITTEN" {
-			column.header = strings.ToUpper(writtenIn(&r))
+			column.header = strings.ToUpper(writtenBy(r.Hosted))
 		}
 		rows[0] = append(rows[0], column.header)
 		for i, t := range shown {
@@ -144,7 +144,7 @@ func summaryOf(r report.Report) string {
 	if len(r.Differences) > 0 {
 		found = counted(len(r.Differences), "difference")
 	}
-	parts := []string{fmt.Sprintf("%s %s to %s, %s", counted(written, "row"), writtenIn(&r), counted(len(r.Tables), "table"), found)}
+	parts := []string{fmt.Sprintf("%s %s to %s, %s", counted(written, "row"), writtenBy(r.Hosted), counted(len(r.Tables), "table"), found)}
 	for _, c := range comparisons {
 		switch n := compared[c.Comparison]; n {
 		case 0:

@@ -48,7 +48,7 @@ func (e ending) String() string {
 		rows = "at least " + rows
 	}
 	did := "Wrote " + rows + " to " + e.targets()
-	if handsOver(e.report) {
+	if handsOver(e.report.Hosted) {
 		did = "Handed over " + rows + " to " + e.targets()
 	}
 	if e.target != "" {
