@@ -48,6 +48,7 @@ var groups = []group{
 	{name: "clickhouse", measure: (*bench).clickhouse, servers: []string{"clickhouse"}},
 	{name: "iceberg", measure: (*bench).iceberg, servers: []string{"iceberg"}, disposable: true},
 	{name: "rabbitmq", measure: (*bench).rabbitmq, servers: []string{"rabbitmq"}},
+	{name: "hosted", measure: (*bench).hosted, servers: []string{"seatunnel", "connectorjars"}},
 
 	{name: "seatunnel", measure: (*bench).seatunnel, servers: []string{"seatunnel", "postgres", "mysql56"}, long: true},
 	{name: "table", measure: (*bench).table},

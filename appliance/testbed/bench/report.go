@@ -51,10 +51,13 @@ var (
 	clickHouseOnce     = target{"ClickHouse, exactly once", "Speed against its own INSERT", 0.8, 1}
 	parquetToIceberg   = target{"Parquet to Iceberg", "CPU speed against PyIceberg", 1, 1.5}
 	rabbitMQBatch      = target{"RabbitMQ in batch mode", "Speed against pika", 1, 3}
+	hostedSink         = target{"CSV to hosted Paimon", "Speed against SeaTunnel's local mode", 0.8, 1.5}
+	hostedSource       = target{"Hosted Paimon to Parquet", "Speed against SeaTunnel's local mode", 0.8, 1.5}
 
 	targets = []target{integerKeyFloor, uuidKeyFloor, mariaDBToMariaDB, farTables, farLargeTable, farChanges, oneDay, sortedParquet,
 		postgresToPostgres, mariaDBToPostgres, postgresToCSV, changesToJSON, parquetToParquet, parquetToCSV, manyTables,
-		manyTablesChanges, oneRowJob, largeTransaction, mySQLChanges, kafkaToKafka, clickHouseOnce, parquetToIceberg, rabbitMQBatch}
+		manyTablesChanges, oneRowJob, largeTransaction, mySQLChanges, kafkaToKafka, clickHouseOnce, parquetToIceberg, rabbitMQBatch,
+		hostedSink, hostedSource}
 )
 
 // verdict says which of the two limits a value reaches.

@@ -210,15 +210,17 @@ func (v *versus) fileLoad(name, format string, files, rowsEach int64) (batchLoad
 		sinks = append(sinks, fmt.Sprintf(`{"plugin_name": "LocalFile", "source_table_name": %q, "path": %q, "tmp_path": %q, "file_format_type": %q,
 "compress_codec": %q}`, table, filepath.Join(out, table), filepath.Join(v.dir, "tmp", table), format, codec))
 	}
-	digest := func(pattern ...string) (string, error) {
-		return v.duckQuery("SET TimeZone = 'UTC'; CREATE TABLE t (%s); INSERT INTO t BY NAME FROM '%s'; SELECT count(*), sum(hash(t)) FROM t",
-			strings.Replace(itemColumns, " PRIMARY KEY", "", 1), filepath.Join(pattern...))
-	}
-	want, err := digest(v.dir, format+"*.csv")
+	want, err := v.fileDigest(v.dir, format+"*.csv")
 	return batchLoad{name: name, rows: files * rowsEach, job: batchJob(1, strings.Join(sources, ","), strings.Join(sinks, ",")),
 		reset: func() error { return os.RemoveAll(out) },
-		check: func() error { return expect(want)(digest(out, "*", "*."+format)) },
+		check: func() error { return expect(want)(v.fileDigest(out, "*", "*."+format)) },
 	}, err
+}
+
+// fileDigest sums up the items in the files that match a pattern.
+func (v *versus) fileDigest(pattern ...string) (string, error) {
+	return v.duckQuery("SET TimeZone = 'UTC'; CREATE TABLE t (%s); INSERT INTO t BY NAME FROM '%s'; SELECT count(*), sum(hash(t)) FROM t",
+		strings.Replace(itemColumns, " PRIMARY KEY", "", 1), filepath.Join(pattern...))
 }
 
 // tableLoad copies a table of PostgreSQL into an empty one with a primary key.
