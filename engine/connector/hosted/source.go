@@ -42,6 +42,7 @@ func (c connector) newSource(ctx context.Context, job plugin.Job, opts *option.V
 	}
 	defer planning.suspend()
 	s := &source{block: b, options: b.connectorOptions(opts), plannedIn: planning.child}
+	s.askForSchemaChanges()
 	if s.description, err = s.create(ctx, planning); err != nil {
 		return nil, err
 	}
@@ -56,6 +57,23 @@ func (c connector) newSource(ctx context.Context, job plugin.Job, opts *option.V
 }
 
 func (s *source) isCDC() bool { return strings.HasSuffix(s.name, "-CDC") }
+
+// askForSchemaChanges turns on the events at which the job stops, unless the job file decides. Without them, a source drops the values
+// of a new column silently. The option has another name from SeaTunnel 2.3.9 on, and other sources lack it.
+func (s *source) askForSchemaChanges() {
+	const newKey, oldKey = "schema-changes.enabled", "include.schema.changes"
+	hasOption := s.name == "MySQL-CDC" || s.name == "Oracle-CDC"
+	if !hasOption || s.options.Lookup(newKey) != nil || bytes.Contains(conf.JSON(s.options), []byte(oldKey)) {
+		return
+	}
+	s.options.Put(newKey, true)
+	if s.options.Get("debezium") == nil {
+		s.options.Put("debezium", conf.ObjectOf())
+	}
+	properties := s.options.Get("debezium")
+	properties.Value = option.Inline(properties.Value, conf.Object)
+	properties.Value.Put(oldKey, "true")
+}
 
 // create creates the source in the JVM of a session.
 func (s *source) create(ctx context.Context, in *session) (d description, _ error) {
