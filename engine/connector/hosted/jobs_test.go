@@ -32,6 +32,7 @@ func scenarios() map[string]func(*site) {
 		"a writer without a committer is flushed":     (*site).flushes,
 		"a recorded commit is not repeated":           (*site).recordedCommit,
 		"the operator decides a commit in doubt":      (*site).commitInDoubt,
+		"restored splits are read":                    (*site).restoredSplits,
 		"a logged error is a difference":              (*site).loggedError,
 		"SeaTunnel's LocalFile survives a kill":       (*site).realJar,
 		"a frozen node's JVMs end, and the job moves": (*site).cluster,
@@ -126,6 +127,16 @@ func (s *site) kills() {
 	s.hasNumbers(20100)
 	s.hasFile("out/a/restored", password)
 	s.hides(password)
+}
+
+func (s *site) restoredSplits() {
+	job := func(options string) string {
+		return s.Job(streaming, s.numbers(200, options), s.sink("LocalFile", asJSON))
+	}
+	s.killAt(100, job("stream = true"))
+	s.Fails("without reading the splits", s.Run("run", job(`trap = "lost splits"`), "--restore", "last"))
+	s.Must(s.Run("run", job(`trap = "late splits"`), "--restore", "last"))
+	s.hasNumbers(200)
 }
 
 func (s *site) flushes() {

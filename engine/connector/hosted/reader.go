@@ -56,7 +56,7 @@ func (r *reader) Add(ctx context.Context, split plugin.Split) error {
 	if r.numbered, err = r.tablesIn(ctx, r.session); err != nil {
 		return err
 	}
-	_, err = r.session.call(ctx, append(request(opRead, max(r.task.Parallelism, 1), r.job.Rounds), state...))
+	_, err = r.session.call(ctx, append(request(opRead, max(r.task.Parallelism, 1), r.job.Rounds, r.task.MaxRows()), state...))
 	return err
 }
 

@@ -10,7 +10,7 @@ const (
 	opForget  = 'Z' // ends the session, and has no response
 
 	opSource   = 'S' // block, job, name of an unnamed table → whether unbounded, whether without a position, tables
-	opRead     = 'O' // parallelism, whether to round, and the values of an entryPosition, or only 0
+	opRead     = 'O' // parallelism, whether to round, rows of a page, and the values of an entryPosition, or only 0
 	opFetch    = 'F' // whether to take a snapshot → entries
 	opComplete = 'N' // number of a snapshot
 

@@ -19,11 +19,14 @@ final class Pager {
     private final BlockingQueue<Frame> pages;
     private final ReentrantLock lock = new ReentrantLock();
     private final BitSet rounded = new BitSet();
+    private final int pageRows;
+    private int rows;
     private Frame page = Frame.response();
     /** Where the old row of an update begins whose new row has yet to come. Alone, it would delete the row in the target. */
     private volatile int oldRow = NONE;
 
-    Pager(List<CatalogTable> tables, boolean mayRound, BlockingQueue<Frame> pages) throws Exception {
+    Pager(List<CatalogTable> tables, boolean mayRound, int pageRows, BlockingQueue<Frame> pages) throws Exception {
+        this.pageRows = pageRows;
         this.pages = pages;
         for (CatalogTable table : tables) {
             PrimaryKey key = table.getTableSchema().getPrimaryKey();
@@ -48,7 +51,9 @@ final class Pager {
         lock.lock();
         try {
             boolean endsUpdate = isWithinUpdate() && row.getRowKind() == RowKind.UPDATE_AFTER;
-            if (!endsUpdate && page.buffer.position() >= PAGE_BYTES) flush();
+            boolean isFull = rows >= pageRows || page.buffer.position() >= PAGE_BYTES;
+            if (isFull && !endsUpdate) flush();
+            rows = page.isEmpty() ? 1 : rows + 1;
             encode(table, row, endsUpdate ? oldRow : page.buffer.position());
         } finally {
             lock.unlock();

@@ -30,6 +30,11 @@ final class SourceRun extends Api.Services implements SourceSplitEnumerator.Cont
     private final Set<Integer> registered = ConcurrentHashMap.newKeySet();
     private final BlockingQueue<Frame> pages = new ArrayBlockingQueue<>(4);
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
+    /** The IDs of the restored splits that no reader has got again. */
+    private final Set<String> returned = ConcurrentHashMap.newKeySet();
+    /** The readers whose end of splits waits for the end of run; null afterwards. The monitor of returned guards it. */
+    private Set<Integer> heldEnds = new TreeSet<>();
+    private volatile boolean hasAssigned;
     private final int parallelism;
     private volatile Frame position;
     private Frame fetched;
@@ -51,8 +56,9 @@ final class SourceRun extends Api.Services implements SourceSplitEnumerator.Cont
         int asked = in.getInt();
         parallelism = source instanceof SupportParallelism ? asked : 1;
         boolean mayRound = in.getBoolean();
+        int pageRows = in.getInt();
         snapshot = in.getLong();
-        for (int i = 0; i < parallelism; i++) readers.add(new ReaderRun(this, i, Api.deserialize(serialized), new Pager(tables, mayRound, pages)));
+        for (int i = 0; i < parallelism; i++) readers.add(new ReaderRun(this, i, Api.deserialize(serialized), new Pager(tables, mayRound, pageRows, pages)));
         byte[] state = in.hasMore() ? in.getBytes() : null;
         enumerator = state == null ? source.createEnumerator(this) : source.restoreEnumerator(this, source.getEnumeratorStateSerializer().deserialize(state));
         enumerator.open();
@@ -62,10 +68,7 @@ final class SourceRun extends Api.Services implements SourceSplitEnumerator.Cont
             registered.add(reader.index);
             enumerator.registerReader(reader.index);
         }
-        start(() -> {
-            enumerator.run();
-            enumerated.countDown();
-        });
+        start(this::enumerate);
         start(this::coordinate);
         for (ReaderRun reader : readers) start(reader::run);
     }
@@ -75,9 +78,47 @@ final class SourceRun extends Api.Services implements SourceSplitEnumerator.Cont
         Map<Integer, List<SourceSplit>> saved = new TreeMap<>();
         while (in.hasMore()) {
             List<SourceSplit> splits = saved.computeIfAbsent(in.getInt() % parallelism, unused -> new ArrayList<>());
-            splits.add(source.getSplitSerializer().deserialize(in.getBytes()));
+            SourceSplit split = source.getSplitSerializer().deserialize(in.getBytes());
+            splits.add(split);
+            returned.add(String.valueOf(split.splitId()));
         }
         saved.forEach((reader, splits) -> enumerator.addSplitsBack(splits, reader));
+    }
+
+    /** A restored enumerator of Paimon signals the end at once. It assigns its returned splits only when more come back. */
+    private void enumerate() throws Exception {
+        enumerator.run();
+        handle(() -> {
+            Set<Integer> ending;
+            synchronized (returned) {
+                ending = new TreeSet<>(heldEnds);
+            }
+            for (int reader : ending) {
+                if (!returned.isEmpty()) enumerator.addSplitsBack(new ArrayList<>(), reader);
+            }
+            synchronized (returned) {
+                ending = heldEnds;
+                heldEnds = null;
+            }
+            if (ending.size() == parallelism) checkAllRead();
+            ending.forEach(this::signalNoMoreSplits);
+        });
+        enumerated.countDown();
+    }
+
+    /** Reports whether the end of a reader's splits has to wait for the returned ones. */
+    private boolean holdEnd(int reader) {
+        synchronized (returned) {
+            if (heldEnds == null || returned.isEmpty()) return false;
+            heldEnds.add(reader);
+            return true;
+        }
+    }
+
+    private void checkAllRead() {
+        if (returned.isEmpty() || isSingleSplit(source)) return;
+        if (hasAssigned && enumerator.currentUnassignedSplitSize() == 0) return; // the splits have got other IDs
+        throw new Host.Refusal("it has ended without reading the splits of the checkpoint; start the job anew into an empty target");
     }
 
     private void start(Host.Action work) {
@@ -150,6 +191,7 @@ final class SourceRun extends Api.Services implements SourceSplitEnumerator.Cont
         do { // a timer of the enumerator may assign a split meanwhile, which would be in neither state
             deliverAll();
             ended = readersHaveEnded();
+            if (ended) checkAllRead();
             snapshot++;
             state = Frame.response().putLong(ended ? Pager.END : Pager.POSITION).putLong(snapshot);
             synchronized (this) {
@@ -202,10 +244,15 @@ final class SourceRun extends Api.Services implements SourceSplitEnumerator.Cont
 
     @Override
     public void assignSplit(int index, List<SourceSplit> splits) {
+        if (splits.isEmpty() && holdEnd(index)) return;
         try {
             Serializer<SourceSplit> serializer = source.getSplitSerializer();
             List<SourceSplit> copies = new ArrayList<>();
-            for (SourceSplit split : splits) copies.add(serializer.deserialize(serializer.serialize(split)));
+            for (SourceSplit split : splits) {
+                copies.add(serializer.deserialize(serializer.serialize(split)));
+                returned.remove(String.valueOf(split.splitId()));
+                hasAssigned = true;
+            }
             ReaderRun reader = readers.get(index);
             reader.messages.add(() -> reader.addSplits(copies));
         } catch (Exception thrown) {

@@ -66,18 +66,26 @@ public class Numbers implements TableSourceFactory, SeaTunnelSource<SeaTunnelRow
         }
 
         public void open() { context.getMetricsContext().counter("splits").inc(); }
-        public void run() { ran = true; }
         public void close() {}
         public void registerReader(int reader) { require(context.registeredReaders().contains(reader), "a reader is listed first"); }
         public int currentUnassignedSplitSize() { return left.size(); }
         public void notifyCheckpointComplete(long id) {}
 
+        boolean endsEarly() { return has("late splits") || has("lost splits"); }
+
+        public void run() {
+            if (endsEarly()) context.signalNoMoreSplits(0);
+            ran = true;
+        }
+
         public void addSplitsBack(List<Split> splits, int reader) {
-            require(context.registeredReaders().isEmpty(), "splits come back before readers register");
+            require(splits.isEmpty() || context.registeredReaders().isEmpty(), "splits come back before readers register");
             left.addAll(splits);
+            if (has("late splits") && ran) context.assignSplit(reader, left);
         }
 
         public void handleSplitRequest(int reader) {
+            if (endsEarly()) return;
             for (Split split : left) {
                 if (split.table.hashCode() % context.currentParallelism() != reader) continue;
                 context.assignSplit(reader, split);
