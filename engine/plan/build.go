@@ -311,6 +311,7 @@ func (b *builder) planPipelines(sources, order, sinks []*node) *Plan {
 	preventSwitches(b.ctx, plan)
 	noteCheckpoints(plan, b.env)
 	b.checkReplacedInputs(plan)
+	b.checkReplacedHostedInputs(plan)
 	b.checkReplacedDeliveries(plan)
 	b.warnOfMissedRows(plan)
 	b.withdrawMetRules(plan, sources)

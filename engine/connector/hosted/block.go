@@ -77,7 +77,7 @@ func (b *block) clean(text string) string {
 func (b *block) connectorOptions(opts *option.Values) *conf.Node {
 	opts.ReadAll()
 	own := opts.Raw().Clone()
-	for _, key := range []string{"plugin_name", "hosted", timeoutKey, otherJarKey, changesKey, committedKey} {
+	for _, key := range []string{"plugin_name", "hosted", timeoutKey, otherJarKey, changesKey, reopenKey, committedKey} {
 		own.Remove(key)
 	}
 	own.Put("plugin_name", b.name)

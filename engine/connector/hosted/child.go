@@ -47,7 +47,7 @@ func (b *block) startChild() (*child, error) {
 	c := &child{log: newConnectorLog(b), gone: make(chan struct{})}
 	program := jvm.Program{Name: "hosted", Jar: hostJar, Options: b.javaOptions(dir), Notice: c.log.add,
 		Main: slices.Concat([]string{"seikan.Host", dir, b.kind, b.name}, b.ownJars()), ClassPath: b.glob(starterFile, "starter/logging/*.jar", "lib/*.jar")}
-	for _, name := range []string{"TZ", "HADOOP_USER_NAME", "HADOOP_CONF_DIR"} {
+	for _, name := range []string{"HADOOP_USER_NAME", "HADOOP_CONF_DIR"} {
 		if value, ok := os.LookupEnv(name); ok {
 			program.Variables = append(program.Variables, name+"="+value)
 		}
@@ -67,7 +67,7 @@ func (b *block) javaOptions(dir string) []string {
 	s := settings()
 	options := []string{"-XX:+IgnoreUnrecognizedVMOptions", // Java 8 lacks --add-opens
 		fmt.Sprint("-Xmx", s.HeapBytes), "-Djava.io.tmpdir=" + dir, "-XX:ErrorFile=" + filepath.Join(dir, "crash.log"),
-		"-XX:-CreateCoredumpOnCrash", "-DSEATUNNEL_HOME=" + b.home}
+		"-XX:-CreateCoredumpOnCrash", "-Duser.timezone=UTC", "-DSEATUNNEL_HOME=" + b.home}
 	options = append(options, s.JavaOptions...)
 	switch {
 	case b.job.SeaTunnelZone != nil:

@@ -67,7 +67,8 @@ func (s *site) jarIsCurrent() {
 }
 
 func (s *site) example() {
-	s.Must(s.Writes(`{"id":1,"name":"Ä"}`, `Lines { path = "rows.txt" }`))
+	s.Must(s.Writes(`{"id":1,"name":"Ä"}`, `Lines { path = "rows.txt", data_save_mode = DROP_DATA }`))
+	s.Says("has no save modes")
 	s.hasFile("rows.txt", "[1, Ä]\n")
 	s.Fails("'path'.* required", s.Writes("", "Lines {}"))
 	s.Fails("cannot keep a mirror", s.Run("run", s.Job("mirror = true", s.numbers(1, ""), "Console {}")))
@@ -149,6 +150,9 @@ func (s *site) flushes() {
 	s.setLimit(2)
 	s.awaitConfirmed(2)
 	s.hasFile("out/a", "+I[1]\n+I[2]\n")
+	s.setLimit(3)
+	s.awaitConfirmed(3)
+	s.Says("hosted.reopen_writer = false")
 	s.Must(running.Process.Kill())
 }
 

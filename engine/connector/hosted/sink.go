@@ -40,6 +40,8 @@ type sink struct {
 	table          *record.Schema
 	options        *conf.Node
 	appliesChanges bool
+	reopens        bool
+	keepsRows      bool     // a new writer is known to keep the rows of earlier ones
 	committed      []string // see committedKey
 
 	loading    sync.Mutex
@@ -61,6 +63,8 @@ func (c connector) newSink(ctx context.Context, job plugin.Job, table *record.Sc
 	}
 	s.options = s.connectorOptions(opts)
 	s.appliesChanges = opts.Bool(changesKey) || s.isKnownToApplyChanges()
+	s.reopens = opts.Bool(reopenKey)
+	s.keepsRows = opts.Given(reopenKey) || s.name == "Cassandra" || s.name == "Neo4j"
 	if _, err := s.ask(ctx, plugin.Task{Log: job.Log}, appendTable(request(opCheckSink, conf.JSON(s.options)), table)); err != nil {
 		return nil, err
 	}
@@ -162,6 +166,12 @@ func (s *sink) create(ctx context.Context, task plugin.Task, keepsData bool) err
 		return err
 	}
 	serialized := values.Next().Data
+	hasSaveModes := values.Number() != 0
+	asksForSaveModes := !keepsData && s.Replaces(ctx) != nil && textOf(options, overwriteKey) == ""
+	if asksForSaveModes && !hasSaveModes {
+		task.Report(report.Difference{Code: report.RowsExtra, Table: s.table.Table(),
+			Cause: "the hosted sink has no save modes, so the old data was not deleted", Remedy: "empty the target yourself, and remove the save mode"})
+	}
 	var packed bytes.Buffer
 	w, _ := flate.NewWriter(&packed, flate.DefaultCompression) // the level is valid
 	if _, err := w.Write(serialized); errors.Join(err, w.Close()) != nil || packed.Len() > maxSinkBytes {

@@ -20,6 +20,7 @@ const (
 	timeoutKey   = "hosted.timeout_seconds"
 	otherJarKey  = "hosted.accept_other_jar"
 	changesKey   = "hosted.applies_changes"
+	reopenKey    = "hosted.reopen_writer"
 	committedKey = "hosted.committed"
 )
 
@@ -35,6 +36,8 @@ var (
 		plugin.OutOfRangeOption,
 		{Key: changesKey, Type: option.Bool, Default: false, Since: "0.5.0",
 			Doc: "Declare that the connector applies updates and deletes."},
+		{Key: reopenKey, Type: option.Bool, Default: true, Since: "0.5.0",
+			Doc: "Close a writer without a committer at each checkpoint, and open another for the next rows."},
 		{Key: committedKey, Type: option.List, Since: "0.5.0",
 			Doc: "The commits in doubt that you have found in the target. The error of such a commit has its name."},
 		{Key: "save_mode_create_template", Type: option.String, Excluded: true, Placeholders: []string{option.AnyPlaceholder},

@@ -15,9 +15,9 @@ const (
 	opComplete = 'N' // number of a snapshot
 
 	opCheckSink   = 'V' // block, table
-	opPrepareSink = 'M' // block, job, whether to keep data, table → sink
-	opWriter      = 'T' // sink, subtask, parallelism, table, states
-	opWrite       = 'W' // number of the writer, kind and values of each row
+	opPrepareSink = 'M' // block, job, whether to keep data, table → sink, whether it has save modes
+	opWriter      = 'T' // sink, subtask, parallelism, whether to close at checkpoints, table, states
+	opWrite       = 'W' // number of the writer, kind and values of each row → whether the writer was opened again
 	opPrepare     = 'P' // number of the writer, checkpoint, whether final → commit or null, states
 	opCommitter   = 'I' // sink
 	opCommit      = 'C' // whether in doubt, commits

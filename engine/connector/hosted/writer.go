@@ -5,6 +5,7 @@ import (
 
 	"seikan/engine/connector/framework/jvm"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -47,7 +48,7 @@ func (w *writer) openTable(ctx context.Context, s *sink, states []plugin.State) 
 	if err != nil {
 		return err
 	}
-	frame := appendTable(request(opWriter, serialized, task.Subtask, task.Parallelism), s.table)
+	frame := appendTable(request(opWriter, serialized, task.Subtask, task.Parallelism, s.reopens), s.table)
 	for _, state := range states {
 		values, err := w.unseal(ctx, state.Data)
 		if err != nil {
@@ -86,8 +87,16 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 			w.frame = appendValue(w.frame, column, row)
 		}
 	}
-	_, err := w.session.call(ctx, w.frame)
-	return w.inTable(table, err)
+	values, err := w.session.call(ctx, w.frame)
+	if err != nil {
+		return w.inTable(table, err)
+	}
+	if wasReopened := values.Number() != 0; wasReopened && !w.tables[table].keepsRows {
+		w.session.task.Report(report.Difference{Code: report.TargetDiscards,
+			Cause:  "the hosted sink is opened again after each checkpoint, which loses rows if it then overwrites its target",
+			Remedy: "set hosted.reopen_writer = false in its block if it does, and otherwise true"})
+	}
+	return nil
 }
 
 // Prepare implements plugin.Writer.

@@ -162,7 +162,12 @@ func zoneWarning(p *plan.Plan) conf.Diagnostics {
 	if p.Env.Compatibility.Forms != "" || machineOf(p.Env.Compatibility).in(time.UTC) {
 		return nil
 	}
-	found := find(plannedSteps(p), slices.DeleteFunc(slices.Clone(List), func(e Entry) bool { return !e.zoned }))
+	zoned := slices.DeleteFunc(slices.Clone(List), func(e Entry) bool { return !e.zoned })
+	hosted := Entry{
+		applies: func(s step) bool { return plugin.FindHosted(s.kind, s.name) != nil },
+		columns: ofKind(record.Timestamp, record.TimestampTZ),
+	}
+	found := find(plannedSteps(p), append(zoned, hosted))
 	if len(found) == 0 {
 		return nil
 	}

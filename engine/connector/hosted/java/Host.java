@@ -104,10 +104,15 @@ public final class Host {
             return new Frame(refusal.operation).putText(refusal.getMessage());
         } catch (Throwable failure) {
             List<Throwable> causes = Log.causes(failure);
-            boolean isInstallation = causes.stream().anyMatch(c -> c instanceof LinkageError || c instanceof ClassNotFoundException);
+            boolean isInstallation = causes.stream().anyMatch(Host::isOfInstallation);
             String root = causes.get(causes.size() - 1).getClass().getName();
             return new Frame('E').putText(root).putText(Log.describe(failure)).putBoolean(isInstallation);
         }
+    }
+
+    private static boolean isOfInstallation(Throwable cause) {
+        boolean lacksDriver = cause instanceof java.sql.SQLException && String.valueOf(cause.getMessage()).startsWith("No suitable driver");
+        return lacksDriver || cause instanceof LinkageError || cause instanceof ClassNotFoundException;
     }
 
     private Frame perform(Frame in) throws Throwable {
@@ -137,8 +142,7 @@ public final class Host {
                 writers.add(new TableWriter(in));
                 return out;
             case 'W':
-                writers.get(in.getInt()).write(in);
-                return out;
+                return out.putBoolean(writers.get(in.getInt()).write(in));
             case 'P':
                 writers.get(in.getInt()).prepare(in.getLong(), in.getBoolean(), out);
                 return out;

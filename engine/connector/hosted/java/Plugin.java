@@ -48,7 +48,7 @@ final class Plugin {
     private <T> T require(T service) {
         if (service != null) return service;
         if (unloadable != null) throw new LinkageError("cannot load " + name, unloadable);
-        throw new Host.Refusal("its jar has no such plugin; correct connectors/plugin-mapping.properties");
+        throw new Host.Refusal("its jar has no such plugin; copy the jar again, or correct connectors/plugin-mapping.properties");
     }
 
     private Factory factory() {
@@ -147,7 +147,7 @@ final class Plugin {
         }
         SaveModeHandler handler = sink instanceof SupportSaveMode ? ((SupportSaveMode) sink).getSaveModeHandler().orElse(null) : null;
         if (handler != null) applySaveModes(handler, keepsData);
-        out.putBytes(Api.serialize(sink));
+        out.putBytes(Api.serialize(sink)).putBoolean(handler != null);
     }
 
     private static void applySaveModes(SaveModeHandler handler, boolean keepsData) throws Exception {

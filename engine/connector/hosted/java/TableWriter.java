@@ -35,6 +35,7 @@ final class TableWriter {
     private final String tableId;
     private final Decoder rows;
     private final boolean hasCommitter;
+    private final boolean mayReopen;
     /** Null if the sink keeps no states. Some return states nevertheless, and would commit them again. */
     private final Serializer<Object> stateSerializer;
     private final List<byte[]> states = new ArrayList<>();
@@ -46,6 +47,7 @@ final class TableWriter {
     TableWriter(Frame in) throws Exception {
         sink = Api.deserialize(in.getBytes());
         context = new Context(in.getInt(), in.getInt());
+        mayReopen = in.getBoolean();
         CatalogTable table = Tables.read(in);
         tableId = table.getTableId().toTablePath().toString();
         rows = Decoder.row(table.getSeaTunnelRowType());
@@ -63,8 +65,10 @@ final class TableWriter {
         hasRows = false;
     }
 
-    void write(Frame in) throws Exception {
-        if (writer == null) open();
+    /** Writes rows, and reports whether it had to open another writer for them. */
+    boolean write(Frame in) throws Exception {
+        boolean reopens = writer == null;
+        if (reopens) open();
         hasRows = true;
         while (in.hasMore()) {
             RowKind kind = KINDS[in.getInt()];
@@ -73,13 +77,14 @@ final class TableWriter {
             row.setTableId(tableId);
             writer.write(row);
         }
+        return reopens;
     }
 
     /** Closes a writer without a committer, because some flush only then. */
     void prepare(long checkpoint, boolean isFinal, Frame out) throws Exception {
         out.putBytes(writer == null ? null : stage(checkpoint));
         for (byte[] state : states) out.putBytes(state);
-        boolean mustFlush = hasRows && !hasCommitter;
+        boolean mustFlush = hasRows && !hasCommitter && mayReopen;
         boolean isDone = isFinal && !hasStaged;
         if (mustFlush || isDone) close();
     }
