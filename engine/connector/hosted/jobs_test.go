@@ -107,7 +107,7 @@ func (s *site) killAt(limit int, args ...string) {
 
 func (s *site) kills() {
 	source := s.numbers(0, "stream = true")
-	sink := s.sink("Staged", "single = true, data_save_mode = DROP_DATA, password = "+password)
+	sink := s.sink("Staged", "single = true, data_save_mode = DROP_DATA, password = ${file:"+s.File(".txt", password)+"}")
 	job := s.Job(streaming+", parallelism = 2", source, sink)
 	s.Put(s.path("out/a/old.json"), `{"n":0}`)
 	s.Must(s.Run("check", job))

@@ -209,7 +209,8 @@ func (w *filler) lookup(r reference, v *conf.Node, at valueContext) (value strin
 	hasValue := given || r.hasDefault
 	needsValue := func() bool { return o != nil && !o.Replaces(r.name) && !w.isGroup(r.name, at) }
 	if variableName.MatchString(r.name) && (hasValue || needsValue()) {
-		w.file.note(Variable{Name: r.name, Default: r.value, HasDefault: r.hasDefault, Set: value != "" || r.hasDefault, Secret: o != nil && o.Secret(at.key)})
+		isSecret := (o != nil && o.Secret(at.key)) || (o == nil && at.holdsSecret())
+		w.file.note(Variable{Name: r.name, Default: r.value, HasDefault: r.hasDefault, Set: value != "" || r.hasDefault, Secret: isSecret})
 	}
 	switch {
 	case value != "" || (given && !r.hasDefault):

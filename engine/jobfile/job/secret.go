@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
 )
 
@@ -25,8 +26,12 @@ var environmentName = lazyregexp.New(`^[A-Z][A-Z0-9_]*$`)
 
 // holdsSecret reports whether the option at a place is a secret, as in Redact.
 func (p *valueContext) holdsSecret() bool {
-	if p.section == "env" || p.option == nil {
+	if p.section == "env" {
 		return false
+	}
+	if p.option == nil {
+		mayBeHosted := p.spec == nil || p.spec.Open
+		return mayBeHosted && (secret.IsName(p.key) || slices.Contains(shaded, strings.ToLower(p.key)))
 	}
 	return p.option.Secret(p.key) || slices.Contains(shaded, strings.ToLower(p.key[strings.LastIndexByte(p.key, '.')+1:]))
 }

@@ -23,11 +23,12 @@ const (
 	rerunReplaces Rerun = "replace" // a save mode replaces them
 	rerunDoubles  Rerun = "double"  // they are added again, but not if the job is resumed
 	rerunRepeats  Rerun = "repeat"  // they are added again in either case, as far as they are newer than the checkpoint
+	rerunUnknown  Rerun = "unknown" // a hosted sink has got them, and may or may not have stored them
 )
 
 // rerunOf returns the worst Rerun of a pipeline's sinks, and whether any rows reach a target before their checkpoint.
 func rerunOf(p *plan.Pipeline) (worst Rerun, direct bool) {
-	rank := map[Rerun]int{rerunHarmless: 0, rerunReplaces: 1, rerunDoubles: 2, rerunRepeats: 3}
+	rank := map[Rerun]int{rerunHarmless: 0, rerunReplaces: 1, rerunDoubles: 2, rerunRepeats: 3, rerunUnknown: 4}
 	for _, s := range p.Sinks {
 		for _, t := range s.Tables {
 			if t.TablePreparer == nil {
@@ -36,6 +37,8 @@ func rerunOf(p *plan.Pipeline) (worst Rerun, direct bool) {
 			rerun := rerunDoubles
 			replacer := t.DataReplacer
 			switch {
+			case s.Factory.Hosted != nil:
+				rerun = rerunUnknown
 			case replacer != nil && len(replacer.Replaces(context.Background())) > 0:
 				rerun = rerunReplaces
 			case s.Overwrites:
@@ -105,6 +108,8 @@ func remark(jobID string, all []published, staging string) string {
 	switch {
 	case rows == 0:
 		return ""
+	case pipelines[rerunUnknown] > 0:
+		return fmt.Sprintf("\n%d %s handed over to a hosted sink. Look for %s in the target before you run the job again", rows, noun, them)
 	case slices.ContainsFunc(all, func(p published) bool { return p.onlyNew }):
 		return text + fmt.Sprintf("Resume job %s after fixing the cause. If it cannot finish, empty its targets and reset its "+
 			"position with seikan jobs forget (seikan job forget on a cluster)", jobID)
