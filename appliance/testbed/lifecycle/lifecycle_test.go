@@ -5,6 +5,7 @@ package lifecycle
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,8 +21,9 @@ var (
 	shrinks   = os.Getenv("SEIKAN_NO_SHRINK") == ""
 )
 
-// The numbers of seeds of the gate and of a soak test.
+// The numbers of seeds that the gate always plays, of the release check, and of a soak test.
 const (
+	gateSeeds  = 16
 	usualSeeds = 56
 	soakSeeds  = 2000
 )
@@ -70,7 +72,24 @@ func chosenSeeds(t *testing.T) (chosen []uint64) {
 	case seeds.ReleaseCheck():
 		return covering(chosen, scenario.pairs)
 	}
-	return covering(chosen, scenario.values)
+	return withoutVariations(covering(chosen, scenario.values))
+}
+
+// withoutVariations leaves the seeds from gateSeeds to usualSeeds to the release check, unless they add a value.
+func withoutVariations(chosen []uint64) []uint64 {
+	var covered []string
+	kept := slices.Concat(chosen[:gateSeeds], chosen[usualSeeds:])
+	for _, seed := range kept {
+		covered = append(covered, generate(seed).values()...)
+	}
+	isNew := func(value string) bool { return !slices.Contains(covered, value) }
+	for _, seed := range chosen[gateSeeds:usualSeeds] {
+		if values := generate(seed).values(); slices.ContainsFunc(values, isNew) {
+			kept = append(kept, seed)
+			covered = append(covered, values...)
+		}
+	}
+	return kept
 }
 
 // examine plays a scenario beside others. If it fails, examine says how to replay the shortest one that fails in the same way.

@@ -24,14 +24,20 @@ var update = flag.Bool("update", false, "run SeaTunnel for the jobs without a re
 // reviewed has every difference with both values and the deviations that explain it, so that a deviation cannot hide a new fault.
 const reviewed = "testdata/deviations.txt"
 
-var zones = []string{"Asia/Shanghai", "UTC"}
+// zones leaves UTC to the release check, because every deviation also shows in Shanghai.
+func zones() []string {
+	if seeds.ReleaseCheck() || *update {
+		return []string{"Asia/Shanghai", "UTC"}
+	}
+	return []string{"Asia/Shanghai"}
+}
 
 func TestMain(m *testing.M) { os.Exit(testbed.Main(m)) }
 
 func TestP9EveryDifferenceFromSeaTunnelIsNamedByCheck(t *testing.T) {
 	s := startServers(t, seeds.ReleaseCheck() || *update)
 	found := review{}
-	for _, zone := range zones {
+	for _, zone := range zones() {
 		t.Run(path.Base(zone), func(t *testing.T) {
 			s.moveTo(t, zone)
 			theirs := map[string]output{}
@@ -53,6 +59,7 @@ func TestP9EveryDifferenceFromSeaTunnelIsNamedByCheck(t *testing.T) {
 		})
 	}
 	found.compareWithFile(t)
+	s.moveTo(t, "UTC")
 	t.Run("Berlin", s.keepsRepeatedHour)
 	t.Run("verify", s.verifiesInstants)
 }
@@ -161,6 +168,17 @@ func (r review) add(d difference, reasons []string, configuration string) {
 	r[key][configuration] = append(r[key][configuration], d.job)
 }
 
+// withoutUTC returns the entries that a run in Shanghai alone must give.
+func withoutUTC(entries []string) (kept []string) {
+	for _, entry := range entries {
+		entry, _, _ = strings.Cut(entry, "\n  UTC, ") // the configurations are sorted
+		if strings.Contains(entry, "\n  Shanghai, ") {
+			kept = append(kept, entry)
+		}
+	}
+	return kept
+}
+
 func (r review) compareWithFile(t *testing.T) {
 	var entries []string
 	for _, key := range slices.Sorted(maps.Keys(r)) {
@@ -176,6 +194,9 @@ func (r review) compareWithFile(t *testing.T) {
 	text, err := os.ReadFile(reviewed)
 	must(t, err)
 	known := strings.Split(strings.TrimSpace(string(text)), "\n\n")
+	if !slices.Contains(zones(), "UTC") {
+		known = withoutUTC(known)
+	}
 	for _, entry := range slices.Concat(entries, known) {
 		if isKnown := slices.Contains(known, entry); isKnown != slices.Contains(entries, entry) {
 			t.Errorf("in %s: %t, in this run: %t; if that is intended, run with -update\n%s", reviewed, isKnown, !isKnown, entry)

@@ -53,6 +53,14 @@ func Count(usual, soak int) int {
 	return usual
 }
 
+// Of returns all in a release check, and otherwise some. It is for a number of seeds.
+func Of(some, all int) int {
+	if ReleaseCheck() {
+		return all
+	}
+	return some
+}
+
 // Plus returns usual, and in a release check also more, such as other versions of a server.
 func Plus[T any](usual []T, more ...T) []T {
 	if ReleaseCheck() {

@@ -402,7 +402,7 @@ func TestEveryRowIsVisibleOnceUnderFaults(t *testing.T) {
 	t.Parallel()
 	usual := 400
 	if testing.Short() {
-		usual = 100
+		usual = seeds.Of(25, 100)
 	}
 	for _, seed := range seeds.List(t, usual, 60_000) {
 		problem, log := simulate(seed, "")

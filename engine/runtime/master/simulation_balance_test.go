@@ -174,7 +174,7 @@ func TestRebalancingEndsAndKeepsTheInvariants(t *testing.T) {
 	t.Parallel()
 	usual := 48
 	if testing.Short() {
-		usual = 8
+		usual = seeds.Of(2, 8)
 	}
 	var moves, abandoned int
 	for _, seed := range seeds.List(t, usual, 10_000) {

@@ -108,7 +108,7 @@ func TestScheduledJobsStartOnceUnderFaults(t *testing.T) {
 	t.Parallel()
 	usual := 300
 	if testing.Short() {
-		usual = 50
+		usual = seeds.Of(15, 50)
 	}
 	for _, seed := range seeds.List(t, usual, 20_000) {
 		if problem := newScheduleWorld(seed, mutantNone).runSchedule(); problem != "" {

@@ -13,7 +13,7 @@ func TestInvariantsHoldUnderFaults(t *testing.T) {
 	t.Parallel()
 	usual := 1000
 	if testing.Short() {
-		usual = 200
+		usual = seeds.Of(50, 200)
 	}
 	var sum simStats
 	all := seeds.List(t, usual, 60_000)

@@ -216,13 +216,21 @@ func (c *copying) finish() []string {
 	return c.wrong
 }
 
+// seedCount returns how many seeds to play. Short runs, such as those with the race detector, leave all but one to the release check.
+func seedCount(usual int) int {
+	if testing.Short() {
+		return seeds.Of(1, usual)
+	}
+	return usual
+}
+
 // TestCopyIsEqual: whatever happens, the target has the rows of the source at the end, and each change has arrived once where the
 // target can tell.
 func TestCopyIsEqual(t *testing.T) {
 	t.Parallel()
 	for _, g := range guarantees {
 		t.Run(fmt.Sprint(g), func(t *testing.T) {
-			seeds.Each(t, 6, 600, func(t *testing.T, seed uint64) {
+			seeds.Each(t, seedCount(6), 600, func(t *testing.T, seed uint64) {
 				synctest.Test(t, func(t *testing.T) {
 					if wrong := newCopying(t, seed, g).run(); len(wrong) > 0 {
 						t.Errorf("%d problems, such as %s", len(wrong), wrong[0])
@@ -238,7 +246,7 @@ func TestTargetKeepsItsColumns(t *testing.T) {
 	t.Parallel()
 	for _, g := range []plugin.Guarantee{plugin.Idempotent, plugin.Ledger} {
 		t.Run(fmt.Sprint(g), func(t *testing.T) {
-			seeds.Each(t, 3, 300, func(t *testing.T, seed uint64) {
+			seeds.Each(t, seedCount(3), 300, func(t *testing.T, seed uint64) {
 				synctest.Test(t, func(t *testing.T) {
 					c := newCopying(t, seed, g)
 					c.policy = cdc.Discard
