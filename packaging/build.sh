@@ -112,7 +112,7 @@ image_files() {
   chmod 1777 "$stage/writable/tmp"
   install -m 0755 "$binary" "$home/bin/seikan"
   for script in seatunnel seatunnel-cluster seatunnel-connector; do ln -s seikan "$home/bin/$script.sh"; done
-  cp -r packaging/container/config packaging/home/examples LICENSE "$home/"
+  cp -r packaging/container/config packaging/home/examples packaging/home/monitoring LICENSE "$home/"
   ln -s hazelcast.yaml "$home/config/hazelcast-master.yaml"
   ln -s hazelcast.yaml "$home/config/hazelcast-worker.yaml"
   gzip -9n <"$dist/$name.notices.txt" >"$home/third-party-notices.txt.gz"

@@ -81,7 +81,7 @@ ln -sfn ../../../bin/seikan "$dest$home/bin/seikan"
 for n in seatunnel.sh seatunnel-cluster.sh stop-seatunnel-cluster.sh seatunnel-connector.sh install-plugin.sh; do put "$here/bin/$n" "$home/bin/$n" 0755; done
 ln -sfn /etc/seikan "$dest$home/config"
 ln -sfn /var/log/seikan "$dest$home/logs"
-(cd "$here" && find examples sql lib/README plugins/README -type f) | while read -r f; do put "$here/$f" "$home/$f" 0644; done
+(cd "$here" && find examples monitoring sql lib/README plugins/README -type f) | while read -r f; do put "$here/$f" "$home/$f" 0644; done
 for f in "$here"/config/*; do
   n=$(basename "$f")
   case $n in

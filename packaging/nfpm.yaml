@@ -42,6 +42,7 @@ contents:
 - {src: /etc/seikan, dst: /usr/share/seikan/config, type: symlink, file_info: {mode: 0777}}
 - {src: /var/log/seikan, dst: /usr/share/seikan/logs, type: symlink, file_info: {mode: 0777}}
 - {src: packaging/home/examples, dst: /usr/share/seikan/examples, type: tree}
+- {src: packaging/home/monitoring, dst: /usr/share/seikan/monitoring, type: tree}
 - {src: db/views/questions, dst: /usr/share/seikan/sql, type: tree}
 - {src: packaging/home/lib, dst: /usr/share/seikan/lib, type: tree}
 - {src: packaging/home/plugins, dst: /usr/share/seikan/plugins, type: tree}

@@ -11,6 +11,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/appliance/config"
+	"seikan/appliance/jobmetrics"
 	"seikan/db"
 	"seikan/db/state"
 	"seikan/engine/foundation/clock"
@@ -21,6 +22,7 @@ import (
 type nodeMetrics struct {
 	size    stateSize
 	pool    jobPool
+	saved   jobmetrics.Collector
 	epoch   atomic.Int64          // see watchEpoch
 	clients atomic.Int64          // open HTTP connections
 	unknown atomic.Pointer[int64] // objects of unknown jobs that the last sweep of the checkpoint storage kept; nil: no sweep yet
@@ -109,7 +111,21 @@ func (b restBackend) Facts(ctx context.Context) rest.Facts {
 		}
 		out.Checkpoints = append(out.Checkpoints, c)
 	}
+	out.Lost = b.s.leader.lostMembers()
+	out.Saved = b.savedFacts(ctx, out)
 	return out
+}
+
+// savedFacts describes the saved jobs, given the other facts of the master.
+func (b restBackend) savedFacts(ctx context.Context, f rest.Facts) rest.SavedFacts {
+	waiting, _ := b.s.Master.Waiting() // nil until this node has taken over
+	from := jobmetrics.Sources{Saved: b.s.services.Saved, History: b.s.history, Epoch: f.Epoch, Rates: f.Rates, Waiting: waiting,
+		Tables: f.Tables, Background: b.s.untilStop}
+	saved, err := b.s.figures.saved.Collect(ctx, from, time.Now())
+	if err != nil {
+		b.s.Log.Debug("the metrics of saved jobs are incomplete", "error", err)
+	}
+	return saved
 }
 
 // jobPool presents the master's work in terms of SeaTunnel's thread pool: each job that has not ended is a task

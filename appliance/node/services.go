@@ -143,11 +143,14 @@ func (l *leader) monitorAlerts(ctx context.Context) {
 	service := *l.services.Alerts
 	service.Jobs = l.Master.Jobs // a deposed master then reads no more messages
 	countedAt := l.services.Rejected.CountedAt
-	(&alert.Monitor{Service: &service, Master: l.Master, Log: l.Log, CountedAt: countedAt, Members: func() map[string]bool {
-		lost := map[string]bool{}
-		for _, n := range l.members() {
-			lost[n.Addr] = !n.Online && !n.Stopped
-		}
-		return lost
-	}}).Run(ctx)
+	(&alert.Monitor{Service: &service, Master: l.Master, Log: l.Log, CountedAt: countedAt, Members: l.lostMembers}).Run(ctx)
+}
+
+// lostMembers returns whether each member is lost, by address. A node that was stopped on request is not.
+func (l *leader) lostMembers() map[string]bool {
+	lost := map[string]bool{}
+	for _, n := range l.members() {
+		lost[n.Addr] = !n.Online && !n.Stopped
+	}
+	return lost
 }

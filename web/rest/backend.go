@@ -136,6 +136,8 @@ type Facts struct {
 	Rates       map[string]master.JobRate    // by running job
 	Alerts      []state.Alert                // that are firing
 	Tables      map[string]state.TableCounts // by job that has not ended
+	Saved       SavedFacts
+	Lost        map[string]bool // whether each member is lost, by address
 }
 
 // CheckpointFacts are figures of the checkpoints of a running pipeline.

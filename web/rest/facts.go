@@ -33,6 +33,10 @@ func (k *factCollector) Collect(out chan<- prometheus.Metric) {
 	if !f.Master {
 		return
 	}
+	e.savedJobs(f.Saved)
+	for node, lost := range f.Lost {
+		e.gauge("seikan_node_lost", "1 if a member does not respond, and was not stopped on request", oneIf(lost), "node", node)
+	}
 	if f.BackupAge != nil {
 		e.gauge("seikan_backup_age_seconds", "Age of the newest backup of the state", f.BackupAge.Seconds())
 		e.gauge("seikan_backup_duration_seconds", "Time that the newest backup took, including its verification", f.BackupTook.Seconds())

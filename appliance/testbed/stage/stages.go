@@ -49,7 +49,7 @@ var stages = map[string]stage{
 
 	"releases":   {servers: []string{"postgres", "mysql", "kafka", "clickhouse", "influxdb", "jdbc", "lakereaders", "mongodb", "rabbitmq", "redis"}, flags: []string{"-parallel=8"}},
 	"sqlclients": {servers: []string{"sqlclients"}, flags: []string{"-parallel=8"}},
-	"processes":  {flags: []string{"-parallel=6"}},
+	"processes":  {own: seeds.Plus([]string{"prometheus"}, "airflow"), flags: []string{"-parallel=6"}},
 	"faults":     {flags: []string{"-parallel=6"}},
 	"lifecycle":  {servers: []string{"postgres", "kafka", "clickhouse", "mongodb", "redis", "s3", "lakereaders"}, flags: []string{"-parallel=12"}},
 	"packages":   {packages: []string{"./packaging/test"}, servers: []string{"containers", "postgres", "mysql"}, flags: []string{"-parallel=6"}},
