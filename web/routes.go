@@ -178,6 +178,8 @@ var APIRoutes = []APIRoute{
 	{post, "/editor/check", auth.Operator, &api.CheckJobFile},
 	{post, "/editor/preview", auth.Operator, &api.PreviewJob},
 	{post, "/editor/connection", auth.Operator, &api.TestConnection},
+	{post, "/runs", auth.Operator, &api.StartRun},
+	{get, "/jobs/{job}/outcome", auth.Viewer, &api.AwaitRun},
 	{post, "/jobs", auth.Operator, &api.SubmitJob},
 	{get, "/jobs/{job}/effect", auth.Operator, &api.GetEffect},
 	{post, "/jobs/{job}/actions", auth.Operator, &api.ActOnJob},

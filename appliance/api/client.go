@@ -63,6 +63,9 @@ func NewClient(cfg *config.Config, log *slog.Logger) (*Client, error) {
 	return c, nil
 }
 
+// SetPatience sets how long each request waits for a node and a master. No request may be in progress.
+func (c *Client) SetPatience(d time.Duration) { c.patience = d }
+
 // basePort is the port of a member without one, as in SeaTunnel.
 const basePort = 5801
 

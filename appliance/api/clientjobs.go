@@ -75,6 +75,14 @@ func (c *Client) Submit(ctx context.Context, sub submit.Request) (j state.Job, e
 	return j, err
 }
 
+// StartRequest is a start.Request with the text of its file.
+type StartRequest struct {
+	Job       string            `json:"job,omitempty"`
+	File      *submit.Request   `json:"file,omitempty"`
+	Key       string            `json:"key"`
+	Variables map[string]string `json:"variables,omitempty"`
+}
+
 // Forget deletes the list of what a job has delivered, and returns false if there is none. The job has a name or a file.
 func (c *Client) Forget(ctx context.Context, name, file string) (found bool, err error) {
 	err = MethodJobForget.Call(ctx, c, ForgetRequest{name, file}, &found)

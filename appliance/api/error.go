@@ -64,6 +64,7 @@ var knownErrors = []struct {
 	{"no_node", ErrNoNode, http.StatusNotFound},
 	{"exists", state.ErrExists, http.StatusConflict},
 	{"no_checkpoint", state.ErrNoCheckpoint, http.StatusConflict},
+	{"running", state.ErrRunning, http.StatusConflict},
 	{"moved", state.ErrConflict, http.StatusConflict},
 	{"config", submit.ErrInvalid, http.StatusBadRequest},
 	{"group", state.ErrForbidden, http.StatusForbidden},

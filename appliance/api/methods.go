@@ -9,6 +9,7 @@ import (
 	"seikan/engine/manage/alert"
 	"seikan/engine/manage/connection"
 	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/start"
 	"seikan/engine/manage/submit"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/rejected"
@@ -41,6 +42,7 @@ type Transport interface {
 // Methods for the runs of jobs.
 var (
 	MethodJobSubmit         = NewMethod[submit.Request, state.Job]("job.submit")
+	MethodJobStart          = NewMethod[StartRequest, start.Result]("job.start")
 	MethodSetDesired        = NewMethod[JobRequest, state.Job]("job.wish")
 	MethodJob               = NewMethod[JobRequest, state.Job]("job")
 	MethodJobs              = NewMethod[JobsRequest, JobPage]("jobs")

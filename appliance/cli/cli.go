@@ -22,14 +22,16 @@ var Version, Commit = "dev", "unknown"
 
 // Exit codes of the native commands. SeaTunnel's scripts have their own (seatunnel.go).
 const (
-	exitOK       = 0
-	exitFailed   = 1 // the job FAILED, or any other error
-	exitUsage    = 2
-	exitConfig   = 3 // a file is invalid
-	exitNotFound = 5
-	exitCanceled = 6
-	exitRunning  = 7   // the job is running, so it was not started again
-	exitSignal   = 130 // a second Ctrl-C
+	exitOK          = 0
+	exitFailed      = 1 // the job FAILED, or any other error
+	exitUsage       = 2
+	exitConfig      = 3 // a file is invalid
+	exitNotFound    = 5
+	exitCanceled    = 6
+	exitRunning     = 7 // the job is running, so it was not started again
+	exitUnreachable = 8 // only in job_wait.go, like the next one
+	exitRefused     = 9
+	exitSignal      = 130 // a second Ctrl-C
 )
 
 // coded is an error with an exit code. Without an error inside, the message has already been printed.

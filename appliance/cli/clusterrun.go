@@ -68,20 +68,8 @@ func (r *clusterRun) submitted(ctx context.Context, t *terminal, log *slog.Logge
 	r.cluster = true
 	var file *job.File // nil: the file that the job had
 	if r.file != "" {
-		if file, err = t.loadFile(r.file, r.variables, r.restore != ""); err == nil {
-			r.remember(file)
-			r.applyStrict(file)
-			if r.compat {
-				logConfig(log, file)
-			}
-			err = t.checkForCluster(ctx, r.place, file)
-		}
-		if err == nil && r.restore == "" { // the node checks, too, but does not know the lines of the file
-			err = submit.Unsupported(file, nil).Err()
-		}
-		if err != nil {
-			configError(t, log, r.runRequest, err, file)
-			return nil, nil, j, coded{code: exitConfig}
+		if file, err = r.checkedFile(ctx, t, log); err != nil {
+			return nil, nil, j, err
 		}
 	}
 	if c, cfg, err = t.dial(ctx, r.place, log); err != nil {
@@ -112,6 +100,26 @@ func (r *clusterRun) submitted(ctx context.Context, t *terminal, log *slog.Logge
 		return c, cfg, j, coded{code: exitConfig}
 	}
 	return c, cfg, j, r.explainRefusal(err)
+}
+
+// checkedFile reads and checks the job file. Its error has been printed.
+func (r *clusterRun) checkedFile(ctx context.Context, t *terminal, log *slog.Logger) (file *job.File, err error) {
+	if file, err = t.loadFile(r.file, r.variables, r.restore != ""); err == nil {
+		r.remember(file)
+		r.applyStrict(file)
+		if r.compat {
+			logConfig(log, file)
+		}
+		err = t.checkForCluster(ctx, r.place, file)
+	}
+	if err == nil && r.restore == "" { // the node checks, too, but does not know the lines of the file
+		err = submit.Unsupported(file, nil).Err()
+	}
+	if err != nil {
+		configError(t, log, r.runRequest, err, file)
+		return nil, coded{code: exitConfig}
+	}
+	return file, nil
 }
 
 const handedOver = "job %s continues from SeaTunnel's savepoint"
@@ -170,15 +178,8 @@ func (r *clusterRun) failed(t *terminal, log *slog.Logger, err error) int {
 // sendJob sends a job whose variables, includes and environment are settled; without a file, one
 // that is restored as it was.
 func sendJob(ctx context.Context, c *api.Client, r runRequest, file *job.File) (state.Job, error) {
-	s := r.request()
+	s := r.requestWith(file)
 	s.Op = state.RandomID()
-	if file != nil {
-		s.Text = string(conf.JSON(file.Plain()))
-		s.Format = "json"
-		s.Filled = true
-		s.Source = string(file.Text)
-		s.SourceFormat = job.FormatOf(file.Name)
-	}
 	if s.ID == "" { // chosen here, so that sending it again makes no second job
 		s.ID = state.NewJobIDs(time.Now, uint16(rand.Uint32())).Next()
 		s.GeneratedID = true
@@ -186,12 +187,26 @@ func sendJob(ctx context.Context, c *api.Client, r runRequest, file *job.File) (
 	return c.Submit(ctx, s)
 }
 
+// requestWith returns the request with the text of a file, which may be nil.
+func (r runRequest) requestWith(file *job.File) submit.Request {
+	s := r.request()
+	if file != nil {
+		s.Text = string(conf.JSON(file.Plain()))
+		s.Format = "json"
+		s.Filled = true
+		s.Source = string(file.Text)
+		s.SourceFormat = job.FormatOf(file.Name)
+	}
+	return s
+}
+
 // jobWaiter is a client that waits for a job. (progressing)
 type jobWaiter struct {
 	c       *api.Client
 	id      string
 	log     *slog.Logger
-	planned func() // called when the master has planned the job
+	outage  time.Duration // after which it gives up; 0: never
+	planned func()        // called when the master has planned the job
 
 	mu   sync.Mutex
 	last api.JobProgress
@@ -254,6 +269,7 @@ func (w *jobWaiter) wait(ctx context.Context, keep bool) (master.Outcome, error)
 func (w *jobWaiter) follow(ctx context.Context) (master.Outcome, error) {
 	began := time.Now()
 	said := time.Now()
+	answered := time.Now()
 	lost := false
 	waits := ""
 	for pause := firstLook; ; pause = min(pause*5/4, longestLook) {
@@ -261,8 +277,10 @@ func (w *jobWaiter) follow(ctx context.Context) (master.Outcome, error) {
 		switch {
 		case ctx.Err() != nil:
 			return master.Outcome{}, ctx.Err()
-		case errors.Is(err, state.ErrNotFound):
+		case errors.Is(err, state.ErrNotFound), w.outage > 0 && errors.Is(err, api.ErrUnreachable):
 			return master.Outcome{}, err
+		case err != nil && w.outage > 0 && time.Since(answered) > w.outage:
+			return master.Outcome{}, fmt.Errorf("%w: %w", api.ErrUnreachable, err)
 		case err != nil && !lost:
 			w.log.Warn("the cluster stopped responding; still waiting", "error", err)
 			lost = true
@@ -271,6 +289,7 @@ func (w *jobWaiter) follow(ctx context.Context) (master.Outcome, error) {
 			lost = false
 		}
 		if err == nil {
+			answered = time.Now()
 			w.mu.Lock()
 			if p.Counters == nil { // there was no master for a moment
 				p.Counters, p.Pipelines = w.last.Counters, w.last.Pipelines

@@ -48,7 +48,7 @@ func jobCommand(t *terminal, name string) *cobra.Command {
 	resync, schema := resyncCommand(t, output, with), schemaCommand(t, output, with)
 
 	addGroup(c, "Watch", list, show, report, logs)
-	addGroup(c, "Start and stop", saved.run, stop, restore,
+	addGroup(c, "Start and stop", saved.run, s.needsCluster(waitCommand(t, p, output), "seikan run waits for its job"), stop, restore,
 		s.needsCluster(cutoverCommand(t, p, output), "on this machine, add --cutover to the command seikan copy --follow"))
 	addGroup(c, "Correct the data", rejected, resync, schema, forgetCommand(t, with))
 	addGroup(c, "Change a job", planCommand(t, s, output), diff,

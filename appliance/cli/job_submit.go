@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -17,17 +18,21 @@ import (
 // submission is a job file that a cluster runs once.
 type submission struct {
 	clusterRun
-	wait bool
+	wait   bool
+	key    string
+	outage time.Duration
 }
 
-// submissionFlags are the names of the flags that addFlags adds.
-var submissionFlags = []string{"name", "job-id", "wait", "strict"}
+// submissionFlags are the names of the flags that need a cluster. The first fileFlags of them also need a file.
+var submissionFlags = []string{"name", "job-id", "strict", "wait", "key", outageFlag}
+
+const fileFlags = 3
 
 func (r *submission) addFlags(c *cobra.Command) {
 	f := c.Flags()
 	f.StringVarP(&r.name, "name", "n", "", "name for the job of a file; overrides env.job.name")
 	f.StringVar(&r.id, "job-id", "", "`ID` for the job of a file, a number")
-	f.BoolVarP(&r.wait, "wait", "w", false, "wait for the job of a file to end; Ctrl-C cancels the job")
+	f.BoolVarP(&r.wait, "wait", "w", false, "wait for the run to end; Ctrl-C cancels only that of a file without --key")
 	strictFlag(c, &r.runRequest)
 }
 
@@ -53,15 +58,22 @@ func submitCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command
 func acceptFile(c *cobra.Command, t *terminal, s *scope, variables *[]string, output *string) *cobra.Command {
 	var r submission
 	r.addFlags(c)
+	r.addOutageFlag(c)
+	c.Flags().StringVar(&r.key, "key", "", "start the job only once for this `KEY`, such as the ID of a workflow's run")
 	onName := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		isFile := len(args) == 1 && canBeJobFile(args[0]) && !c.Flags().Changed("start-over")
 		flag := slices.IndexFunc(submissionFlags, c.Flags().Changed)
+		r.variables = *variables
 		switch {
 		case flag >= 0 && !s.cluster():
 			return coded{exitUsage, fmt.Errorf("--%s needs a cluster; seikan run FILE runs a job file here", submissionFlags[flag])}
-		case flag >= 0 && !isFile:
+		case flag >= 0 && flag < fileFlags && !isFile:
 			return coded{exitUsage, fmt.Errorf("--%s is for a job file that exists, and not for a saved job", submissionFlags[flag])}
+		case c.Flags().Changed("key"), r.wait && !isFile:
+			return scriptError(c.Context(), r.runScripted(c, t, *s.clusterTarget, args, *output))
+		case c.Flags().Changed(outageFlag):
+			return coded{exitUsage, errors.New("--outage-timeout needs --key, or a saved job and --wait")}
 		case !isFile || !s.cluster():
 			return onName(c, args)
 		case flag < 0: // a saved job with this name comes first, whatever files the working directory has
@@ -73,10 +85,36 @@ func acceptFile(c *cobra.Command, t *terminal, s *scope, variables *[]string, ou
 				return err
 			}
 		}
-		r.variables = *variables
 		return r.send(c.Context(), t, *s.clusterTarget, args[0], *output)
 	}
 	return c
+}
+
+// runScripted is seikan job run with --key, or for a saved job with --wait. A saved job comes before a file of the same name.
+func (r *submission) runScripted(c *cobra.Command, t *terminal, p clusterTarget, args []string, output string) error {
+	ctx, given := c.Context(), c.Flags().Changed
+	switch {
+	case given("label"), given("start-over"), given("job-id"):
+		return coded{exitUsage, errors.New("--label, --start-over and --job-id cannot be combined with --key, or with --wait for a saved job")}
+	case given("key") && r.key == "":
+		return coded{exitUsage, errors.New("--key is empty")}
+	}
+	client, err := r.connect(ctx, t, p, output)
+	if err != nil {
+		return err
+	}
+	isFile := canBeJobFile(args[0])
+	if isFile && !slices.ContainsFunc(submissionFlags[:fileFlags], given) {
+		err := api.MethodSavedShow.Call(ctx, client, savedjob.Ref{Name: args[0]}, nil)
+		if isFile = errors.Is(err, state.ErrNotFound); err != nil && !isFile {
+			return err
+		}
+	}
+	if !isFile {
+		return r.start(ctx, t, client, args[0])
+	}
+	r.file = args[0]
+	return r.start(ctx, t, client, "")
 }
 
 func canBeJobFile(path string) bool {

@@ -63,8 +63,10 @@ func triggerCommands(t *terminal, s *scope, output *string) savedJobCommands {
 	run.Long = "With the NAME of a saved job, run starts the job now; a streaming job continues from its position.\n" +
 		"With a FILE that is not the name of a saved job, the cluster runs the file once, with the variables, includes and\n" +
 		"environment of this machine.\n\n" +
+		"With --key, the command can be repeated for seven days: it attaches to the run of that key, or continues it after a failure.\n" +
+		"Exit codes with --key, or with NAME and --wait:\n" + scriptExitCodes + "\n\n" +
 		"Without a cluster, run starts a job of seikan schedule, as its timer does; seikan run runs any other job file."
-	run.Example = "  seikan job run orders.conf --wait\n  seikan job run sales -i run_date=2026-01-09\n  seikan jobs run sales"
+	run.Example = "  seikan job run orders.conf --wait\n  seikan job run sales -i run_date=2026-01-09 --key 2026-01-09 --wait\n  seikan jobs run sales"
 	run.Flags().BoolVar(&startOver, "start-over", false, "discard the position and read everything again; rows deleted in the source meanwhile stay in the target")
 	run.Flags().StringArrayVarP(&variables, "variable", "i", nil,
 		"set `key=value` for a parameter of a saved job, or for ${key} in a file (repeatable)")

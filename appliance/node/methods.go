@@ -39,6 +39,7 @@ func (s *Server) jobMethods() []method {
 	return []method{
 		serve(api.MethodJobSubmit, serviceChecks, s.services.Jobs.SubmitText),
 		serve(api.MethodJobRestore, serviceChecks, s.services.Jobs.SubmitText),
+		serve(api.MethodJobStart, serviceChecks, s.startJob),
 		serve(api.MethodSetDesired, serviceChecks, func(ctx context.Context, q api.JobRequest) (state.Job, error) {
 			return s.services.Jobs.Stop(ctx, q.ID, q.Want)
 		}),

@@ -21,6 +21,7 @@ import (
 	"seikan/appliance/mux"
 	"seikan/db/state"
 	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/start"
 	"seikan/engine/manage/submit"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/rpc"
@@ -62,6 +63,17 @@ func (c rpcServer) Ask(ctx context.Context, q *rpc.Question) (*rpc.Reply, error)
 	}
 	body, err := json.Marshal(answer)
 	return &rpc.Reply{Body: body}, err
+}
+
+func (s *Server) startJob(ctx context.Context, q api.StartRequest) (_ start.Result, err error) {
+	r := start.Request{Job: q.Job, Key: q.Key, Variables: q.Variables}
+	if q.File != nil {
+		q.File.Decoded = true
+		if r.File, err = submit.Parse(*q.File); err != nil {
+			return start.Result{}, err
+		}
+	}
+	return start.Service{Jobs: s.services.Jobs, Saved: s.services.Saved}.Start(ctx, r)
 }
 
 // shown returns a job's configuration without its secrets.

@@ -51,6 +51,7 @@ type EndedJob struct {
 	Finished   time.Time
 	Savepoint  bool // it has a savepoint
 	Checkpoint bool // it has a completed checkpoint or a savepoint
+	Keyed      bool // it has a StartKey
 	version    int64
 }
 
@@ -58,7 +59,8 @@ type EndedJob struct {
 // deletes it. A failed or stopped job can be restored for a while.
 func (p RetentionPolicy) Retains(e EndedJob, now time.Time) bool {
 	restorable := e.Checkpoint && (e.Status == Failed || e.Status == SavepointDone)
-	return e.Savepoint || (restorable && now.Sub(e.Finished) < p.Restorable)
+	mayContinue := e.Keyed && e.Status != Finished
+	return e.Savepoint || mayContinue || (restorable && now.Sub(e.Finished) < p.Restorable)
 }
 
 // HistorySize measures the history. It only counts index entries: 100,000 rows take milliseconds.
@@ -108,7 +110,10 @@ func (j *Jobs) EndedJobs(ctx context.Context, before time.Time, after EndedJob, 
 		out = append(out, EndedJob{ID: r.text(), Status: Status(r.text()), Finished: r.time(), version: r.number(),
 			Savepoint: r.number() == 1, Checkpoint: r.number() == 1})
 	}
-	return out, err
+	if err != nil {
+		return nil, err
+	}
+	return out, j.markKeyed(ctx, out)
 }
 
 // DeleteJobs deletes ended jobs with their pipelines, checkpoints and save modes, in one write. The
@@ -118,6 +123,9 @@ func (j *Jobs) DeleteJobs(ctx context.Context, ended []EndedJob) error {
 	return j.do(ctx, fmt.Sprintf("delete %d ended jobs", len(ended)), func() ([]db.Statement, error) {
 		var out []db.Statement
 		for _, e := range ended {
+			if e.Keyed && e.Status == Finished {
+				out = append(out, db.S("UPDATE start_key SET finished = 1 WHERE job_id = ?", e.ID))
+			}
 			out = append(out, db.S(`DELETE FROM job WHERE id = ? AND version = ? AND finish_ms IS NOT NULL AND NOT EXISTS
 				(SELECT 1 FROM checkpoint c WHERE c.job_id = job.id AND c.status = 'COMPLETED' AND c.kind = 'savepoint')`, e.ID, e.version))
 		}

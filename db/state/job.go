@@ -84,6 +84,8 @@ type Submit struct {
 	Approval string `json:",omitempty"`
 	// Group is decided at each start, and is no part of a saved version.
 	Group RunGroup `json:"-"`
+	// Key is given to the job. A start with one fails with ErrRunning if a job of the same name is active.
+	Key StartKey `json:"-"`
 	// Seen makes the start fail with ErrOvertaken if another job has started since this result of StartedSince.
 	Seen StartMark `json:"-"`
 }
@@ -120,6 +122,11 @@ func (j *Jobs) creation(ctx context.Context, s Submit, op string) ([]db.Statemen
 	if err != nil {
 		return nil, err
 	}
+	claim, err := j.claimKey(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	out = append(out, claim...)
 	out = append(out, db.Guard("NOT EXISTS (SELECT 1 FROM job WHERE id = ?)", s.ID)...)
 	out = append(out,
 		db.S(`INSERT INTO job(id, name, mode, status, allowed_ms, desired, run_no, run_id, restored_from, text, text_format, submit_ms,

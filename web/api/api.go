@@ -41,7 +41,7 @@ type Problem struct {
 	Column int `json:"column,omitempty"`
 	// Plan is the present plan of a change that was requested with another one (code plan_changed).
 	Plan *savedjob.Review `json:"plan,omitempty"`
-	// NewerJobID is the run that somebody else has started (code changed_meanwhile).
+	// NewerJobID is the run that somebody else has started (codes changed_meanwhile and already_running).
 	NewerJobID string `json:"newer_job_id,omitempty"`
 
 	message *advice.Message // from which Detail was made; may be nil

@@ -138,6 +138,7 @@ func (s *Service) clusterRow(ctx context.Context, j *submit.Job) (next state.Sub
 	if next.Group, err = j.Group(ctx, s.State); err != nil {
 		return next, err
 	}
+	next.Key = j.Key
 	next.Node = s.Cluster.Node()
 	if !j.GeneratedID {
 		next.After = drawAttempts()

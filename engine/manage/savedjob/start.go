@@ -304,6 +304,7 @@ type startRequest struct {
 	user       string
 	resumes    bool
 	recovers   bool // it resumes schedule.Facts.Interrupted
+	key        state.StartKey
 	startsOver bool // see state.Submit
 }
 
@@ -329,6 +330,7 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, how startRequest,
 		return err
 	}
 	run.Owner = how.user
+	run.Key = how.key
 	run.StartsOver = how.startsOver
 	run.Group = state.RunGroup{Name: s.Group, Job: s.Name}
 	if err = v.checkStart(ctx, s, run, resume); errors.Is(err, state.ErrConflict) {

@@ -51,6 +51,8 @@ type Request struct {
 	// Source is the file as its author wrote it, if Text is not. Nodes mask its secrets and keep it for display.
 	Source       string `json:"source,omitempty"`
 	SourceFormat string `json:"source_format,omitempty"`
+	// Key is state.Submit.Key.
+	Key state.StartKey `json:"-"`
 	// Op identifies the request, so that sending it twice creates only one job. It requires an ID.
 	Op string `json:"op,omitempty"`
 }
