@@ -34,6 +34,8 @@ type Config struct {
 	Basic *auth.Basic
 	// Forward reaches the nodes with a replica; nil: this node answers all calls itself.
 	Forward *forward.Client
+	// Commands serves CommandsPath, and checks logins itself. It may be nil.
+	Commands http.Handler
 	// Within is the time limit of a request, except for Slow routes; 0: two minutes.
 	Within time.Duration
 	Log    *slog.Logger // nil: slog.Default()
@@ -68,6 +70,9 @@ func Handler(cfg Config, seatunnel *rest.API, console *api.API) http.Handler {
 	cfg = cfg.filled()
 	e := cfg.echo(rest.V2)
 	cfg.addConsole(e, console)
+	if cfg.Commands != nil {
+		e.POST(CommandsPath+"*", echo.WrapHandler(cfg.Commands))
+	}
 	cfg.addRqlite(e, console.Rqlite())
 	for i := range Routes {
 		r := &Routes[i]

@@ -92,6 +92,9 @@ type APIRoute struct {
 // APIPrefix is the path of the console's API.
 const APIPrefix = "/api/v1"
 
+// CommandsPath precedes the methods that the command line calls with an API token.
+const CommandsPath = APIPrefix + "/commands/"
+
 // APIRoutes are all endpoints of the console's API.
 var APIRoutes = []APIRoute{
 	{get, "/openapi.json", "", &api.GetOpenAPI},

@@ -5,6 +5,7 @@ package api
 import (
 	"bytes"
 	"context"
+	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -25,6 +26,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/foundation/keyring"
 	"seikan/engine/foundation/retry"
+	"seikan/web"
 )
 
 // Client sends requests to a cluster through any node that responds.
@@ -32,6 +34,7 @@ type Client struct {
 	name     string        // of the cluster
 	patience time.Duration // for connecting to any node; negative: no limit
 	keys     keyring.Ring
+	token    string // if it is set, addrs are URLs
 	scheme   string
 	http     *http.Client
 	log      *slog.Logger
@@ -80,7 +83,7 @@ func MemberAddr(m config.Member) string {
 // Connect finds a node that responds, and learns the addresses of the others.
 func (c *Client) Connect(ctx context.Context) (About, error) {
 	var a About
-	if err := MethodAbout.Call(ctx, c, Empty{}, &a); err != nil {
+	if err := MethodAbout.Call(ctx, c, Empty{}, &a); err != nil || c.token != "" {
 		return a, err
 	}
 	c.mu.Lock()
@@ -187,16 +190,34 @@ func (c *Client) prefer(addr string) {
 	}
 }
 
+func (c *Client) newRequest(ctx context.Context, addr, method string, body []byte) (*http.Request, error) {
+	url := c.scheme + "://" + addr + Path + method
+	if c.token != "" {
+		url = addr + web.CommandsPath + method
+	}
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	r.Header.Set("Content-Type", "application/json")
+	if c.token != "" {
+		r.Header.Set("Authorization", "Bearer "+c.token)
+		return r, nil
+	}
+	r.Header.Set(ClusterHeader, c.name)
+	c.Sign(r, Path+method, body)
+	return r, nil
+}
+
 func (c *Client) askAt(ctx context.Context, addr, method string, body []byte, response any) error {
-	path := Path + method
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, c.scheme+"://"+addr+path, bytes.NewReader(body))
+	r, err := c.newRequest(ctx, addr, method, body)
 	if err != nil {
 		return err
 	}
-	r.Header.Set("Content-Type", "application/json")
-	r.Header.Set(ClusterHeader, c.name)
-	c.Sign(r, path, body)
 	got, err := c.http.Do(r)
+	if c.token != "" && errors.As(err, new(x509.UnknownAuthorityError)) {
+		return fmt.Errorf("the certificate of %s is not trusted; copy that of the node or of its authority, and use --cacert FILE", addr)
+	}
 	if err != nil {
 		return retryable{c.unreached(err)}
 	}
@@ -204,6 +225,9 @@ func (c *Client) askAt(ctx context.Context, addr, method string, body []byte, re
 	text, err := io.ReadAll(got.Body)
 	if err != nil {
 		return retryable{c.unreached(err)}
+	}
+	if c.token != "" && got.Header.Get(AnsweredHeader) == "" {
+		return foreignResponse(got.StatusCode, text)
 	}
 	if got.StatusCode == http.StatusOK {
 		if err := json.Unmarshal(text, response); response != nil && err != nil {

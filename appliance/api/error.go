@@ -68,6 +68,7 @@ var knownErrors = []struct {
 	{"moved", state.ErrConflict, http.StatusConflict},
 	{"config", submit.ErrInvalid, http.StatusBadRequest},
 	{"group", state.ErrForbidden, http.StatusForbidden},
+	{"token", ErrToken, http.StatusForbidden},
 	{"key", ErrKey, http.StatusForbidden},
 	{"question", ErrRequest, http.StatusBadRequest},
 	{"large", ErrTooLarge, http.StatusRequestEntityTooLarge},

@@ -75,18 +75,24 @@ func jobFilesIn(dir string) (files, others []string, err error) {
 
 func applyCommand(t *terminal) *cobra.Command {
 	var variables, deletions []string
-	var dryRun, prune bool
+	var dryRun bool
+	var scope applyScope
 	c := &cobra.Command{Use: "apply DIR", Short: "Save all job files of a folder in the cluster", Args: exactlyOne("a folder"),
 		Long: "Apply saves each job file in DIR, with its trigger from " + manifestFile + ". It checks all files before it saves any.\n" +
 			"A secret that is masked or omitted keeps its stored value. Files and folders whose names begin with _ or . are not jobs.",
-		Example: "  seikan export jobs\n  seikan apply jobs --dry-run\n  seikan apply jobs --prune"}
+		Example: "  seikan export jobs\n  seikan apply jobs --dry-run\n  seikan apply jobs --label git --prune --at https://n1:8080"}
 	p, output := clusterTargetFlags(c), outputFlag(c)
 	c.Flags().StringArrayVarP(&variables, "variable", "i", nil, "set `key=value` for ${key} in the files (repeatable)")
 	c.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would change, table by table")
 	deleteFlag(c, &deletions)
-	c.Flags().BoolVar(&prune, "prune", false, "remove the saved jobs that have no file in DIR, and drop their replication slots")
+	c.Flags().BoolVar(&scope.prune, "prune", false, "remove the saved jobs that have no file in DIR, and drop their replication slots")
+	c.Flags().StringVar(&scope.label, "label", "", "give all jobs this `LABEL`; --prune then removes only jobs and omitted schedules that have it")
+	p.acceptToken(c)
 	removal := removalFlags(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
+		if c.Flags().Changed("label") && scope.label == "" {
+			return coded{exitUsage, errors.New("--label is empty")}
+		}
 		requests, err := t.readFolder(c.Context(), *p, args[0], variables)
 		if err != nil {
 			return err
@@ -95,7 +101,7 @@ func applyCommand(t *terminal) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if requests, err = orderRequests(c.Context(), client, requests, prune); err != nil {
+		if requests, err = orderRequests(c.Context(), client, requests, scope); err != nil {
 			return withCode(fmt.Errorf("%w\nnothing was saved", err))
 		}
 		remove := func(name string) error {
@@ -104,13 +110,10 @@ func applyCommand(t *terminal) *cobra.Command {
 			printHoldings(t, name, held)
 			return err
 		}
-		if !prune {
-			remove = nil
-		}
-		results, err := applyAll(c.Context(), client, requests, remove, true)
+		results, err := applyAll(c.Context(), client, requests, scope, remove, true)
 		if err == nil && len(deletions) > 0 {
 			if err = assignDeletions(requests, results, deletions); err == nil {
-				results, err = applyAll(c.Context(), client, requests, remove, true)
+				results, err = applyAll(c.Context(), client, requests, scope, remove, true)
 			}
 		}
 		if err != nil {
@@ -124,7 +127,7 @@ func applyCommand(t *terminal) *cobra.Command {
 			}
 			printNotes(t, "this is a dry run; nothing was saved")
 		} else {
-			results, err = applyAll(c.Context(), client, requests, remove, false)
+			results, err = applyAll(c.Context(), client, requests, scope, remove, false)
 		}
 		return errors.Join(printChanges(t, results, *output), err)
 	}
@@ -160,10 +163,10 @@ func (t *terminal) readFolder(ctx context.Context, p clusterTarget, dir string, 
 	return requests, err
 }
 
-// applyAll saves the requested jobs and removes all others, unless remove is nil. After an error, the results say what
+// applyAll saves the requested jobs and removes the others of a scope. After an error, the results say what
 // was done before it.
 func applyAll(
-	ctx context.Context, client *api.Client, requests []savedjob.Request, remove func(name string) error, dryRun bool,
+	ctx context.Context, client *api.Client, requests []savedjob.Request, scope applyScope, remove func(name string) error, dryRun bool,
 ) (results []savedjob.Result, err error) {
 	kept := map[string]bool{}
 	for _, r := range requests {
@@ -175,7 +178,7 @@ func applyAll(
 		results = append(results, result)
 		kept[result.Name] = true
 	}
-	if remove == nil {
+	if !scope.prune {
 		return results, nil
 	}
 	var all []savedjob.Job
@@ -183,7 +186,7 @@ func applyAll(
 		return results, err
 	}
 	for _, j := range all {
-		if kept[j.Name] {
+		if kept[j.Name] || !scope.removes(j) {
 			continue
 		}
 		if !dryRun {

@@ -22,9 +22,10 @@ import (
 // clusterTarget is the cluster, or the node of it, that a command talks to.
 type clusterTarget struct {
 	cluster string // its name; "" is the one in hazelcast-client.yaml
-	node    string // host:port of the only node to ask; "" is any
+	node    string // host:port of the only node to ask, or URLs; "" is any
 	jvm     string // -DJvmOption
 	compat  bool
+	credentials
 }
 
 // clusterTargetFlags adds the flags that choose the cluster.
@@ -83,6 +84,10 @@ func (t *terminal) showFiles(problems conf.Diagnostics) {
 
 // dial creates a client of the cluster and finds a node that answers.
 func (t *terminal) dial(ctx context.Context, p clusterTarget, log *slog.Logger) (*api.Client, *config.Config, error) {
+	if p.usesToken() {
+		c, err := t.dialWithToken(ctx, p, log)
+		return c, &config.Config{}, err
+	}
 	cfg, ok := t.loadConfig(config.Options{Role: config.Client, ClusterName: p.cluster, JVMOption: p.jvm})
 	if !ok {
 		return nil, nil, coded{code: exitConfig}

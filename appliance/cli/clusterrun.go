@@ -277,7 +277,7 @@ func (w *jobWaiter) follow(ctx context.Context) (master.Outcome, error) {
 		switch {
 		case ctx.Err() != nil:
 			return master.Outcome{}, ctx.Err()
-		case errors.Is(err, state.ErrNotFound), w.outage > 0 && errors.Is(err, api.ErrUnreachable):
+		case errors.Is(err, state.ErrNotFound), errors.Is(err, api.ErrToken), w.outage > 0 && errors.Is(err, api.ErrUnreachable):
 			return master.Outcome{}, err
 		case err != nil && w.outage > 0 && time.Since(answered) > w.outage:
 			return master.Outcome{}, fmt.Errorf("%w: %w", api.ErrUnreachable, err)

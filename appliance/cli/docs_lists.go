@@ -18,9 +18,11 @@ var exitMeanings = []struct {
 	{exitUsage, "The command line is invalid, or `doctor` found problems."},
 	{exitConfig, "The job file or configuration is invalid, or `check` found that a run would fail."},
 	{exitNotFound, "The job, node or plugin is unknown."},
-	{exitCanceled, "The job was canceled or stopped by SIGTERM."},
+	{exitCanceled, "The job was canceled or stopped by SIGTERM. In [the forms for scripts](../orchestrate.md#exit-codes), also a savepoint."},
 	{exitRunning, "The job is already running, so it was not started again, as with `run --restore last`."},
-	{exitSignal, "A second Ctrl-C terminated the process."},
+	{exitUnreachable, "In the forms for scripts: the cluster is unreachable."},
+	{exitRefused, "In the forms for scripts: the request is refused."},
+	{exitSignal, "A second Ctrl-C terminated the process, or a signal has ended a form for scripts."},
 }
 
 func exitCodesPage() string {

@@ -22,6 +22,7 @@ func jobCommand(t *terminal, name string) *cobra.Command {
 		where = "local"
 	}
 	s, output := scopeFlags(c, where, "whose jobs"), outputFlag(c)
+	s.acceptToken(c)
 	list := &cobra.Command{Use: "list", Short: "List the runs, newest first", Args: cobra.NoArgs}
 	list.RunE = func(c *cobra.Command, _ []string) error {
 		s.announce(t, *output)
@@ -99,6 +100,9 @@ func (p *scope) announce(t *terminal, output string) {
 	}
 	if !p.cluster() {
 		fmt.Fprintln(t.err, "Jobs of this machine (for a cluster: seikan job)")
+		return
+	}
+	if p.usesToken() { // the command line names the cluster
 		return
 	}
 	// The command reports the problems of the configuration when it connects.

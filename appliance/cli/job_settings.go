@@ -67,8 +67,8 @@ func newerNode(err error) error {
 	return err
 }
 
-// orderRequests checks the order of the jobs that apply saves, and sorts them so that each save is valid by itself.
-func orderRequests(ctx context.Context, client *api.Client, requests []savedjob.Request, prune bool) ([]savedjob.Request, error) {
+// orderRequests labels the jobs that apply saves, checks their order, and sorts them so that each save is valid by itself.
+func orderRequests(ctx context.Context, client *api.Client, requests []savedjob.Request, scope applyScope) ([]savedjob.Request, error) {
 	if slices.ContainsFunc(requests, needsTriggers) {
 		if err := newerNode(api.MethodSavedTriggers.Call(ctx, client, api.Empty{}, nil)); err != nil {
 			return nil, err
@@ -79,12 +79,23 @@ func orderRequests(ctx context.Context, client *api.Client, requests []savedjob.
 		return nil, err
 	}
 	requested := map[string]bool{}
-	for _, r := range requests {
+	byName := map[string]savedjob.Job{}
+	for _, j := range saved {
+		byName[j.Name] = j
+	}
+	for i, r := range requests {
 		requested[r.Name] = true
+		requests[i].Settings = scope.adopt(r.Settings, byName[r.Name])
 	}
 	for _, r := range requests {
-		if prune && r.After != "" && !requested[r.After] {
+		if scope.removes(byName[r.After]) && r.After != "" && !requested[r.After] {
 			return nil, coded{exitConfig, fmt.Errorf("job %s cannot run after %s, which has no file and is pruned", r.Name, r.After)}
+		}
+	}
+	for _, j := range saved {
+		losesTrigger := j.After != "" && !requested[j.After] && scope.removes(byName[j.After])
+		if losesTrigger && !requested[j.Name] && !scope.removes(j) {
+			return nil, coded{exitConfig, fmt.Errorf("job %s lacks the label and runs after %s, which is pruned; give it another trigger first", j.Name, j.After)}
 		}
 	}
 	ordered, err := savedjob.InOrder(requests, saved)

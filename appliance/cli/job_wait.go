@@ -41,25 +41,13 @@ func waitCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 		if err != nil {
 			return scriptError(ctx, err)
 		}
-		id, err := resolveJobID(ctx, clusterJobs{client}, args[0])
+		id, err := resolveID(ctx, clusterJobs{client}, args[0], currentRun)
 		if err != nil {
 			return scriptError(ctx, err)
 		}
 		return scriptError(ctx, r.finish(ctx, t, client, start.Result{JobID: id, Start: start.Attached}))
 	}
 	return c
-}
-
-func resolveJobID(ctx context.Context, l jobStore, text string) (string, error) {
-	if isJobID(text) {
-		return text, nil
-	}
-	runs, err := runsNamed(ctx, l, text)
-	if err != nil {
-		return "", err
-	}
-	run, err := pickRun(runs, currentRun)
-	return run.ID, err
 }
 
 // connect returns a client that outlasts an election, once a node has answered.

@@ -3,7 +3,6 @@ package cli
 import (
 	"bytes"
 	"context"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -14,7 +13,6 @@ import (
 	"os/user"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -32,8 +30,9 @@ const tokenVariable = "SEIKAN_TOKEN"
 
 // sqlPlace says whose history to query.
 type sqlPlace struct {
-	at, tokenFile, ca string
-	local             bool
+	credentials
+	at    string
+	local bool
 }
 
 func (p *sqlPlace) flags(f *pflag.FlagSet) {
@@ -187,45 +186,12 @@ func (p *sqlPlace) remote(t *terminal) (sqlshell.Source, error) {
 	if err != nil {
 		return nil, coded{exitUsage, fmt.Errorf("--at: %w", err)}
 	}
-	n := &sqlshell.Node{URL: address, Token: os.Getenv(tokenVariable)}
-	if p.tokenFile != "" {
-		text, err := os.ReadFile(p.tokenFile)
-		if err != nil {
-			return nil, fmt.Errorf("read the API token: %w", err)
-		}
-		n.Token = string(text)
-	}
-	n.Token = strings.TrimSpace(n.Token)
-	if strings.ContainsAny(n.Token, " \r\n\t") {
-		return nil, errors.New("the API token has several lines or words: expected only the token, such as seikan_…")
+	n := &sqlshell.Node{URL: address}
+	if n.Token, err = p.token(); err != nil {
+		return nil, err
 	}
 	if address.Scheme == "https" {
 		n.Roots, err = p.roots(t)
 	}
 	return n, err
-}
-
-// roots returns the authorities that may have issued the certificate of a node: those of this machine, of --cacert, and the one of
-// the cluster if this machine is configured for it.
-func (p *sqlPlace) roots(t *terminal) (*x509.CertPool, error) {
-	pool, err := x509.SystemCertPool()
-	if err != nil {
-		pool = x509.NewCertPool() // there are none
-	}
-	if cfg, _ := config.Load(config.Options{Role: config.Client, Executable: t.executable()}); cfg.TLS.CA != "" {
-		if text, err := os.ReadFile(cfg.TLS.CA); err == nil { // nodes may have another one for HTTPS
-			pool.AppendCertsFromPEM(text)
-		}
-	}
-	if p.ca == "" {
-		return pool, nil
-	}
-	text, err := os.ReadFile(p.ca)
-	if err == nil && !pool.AppendCertsFromPEM(text) {
-		err = fmt.Errorf("%s has no certificate in PEM format", p.ca)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("--cacert: %w", err)
-	}
-	return pool, nil
 }

@@ -230,6 +230,7 @@ func (s *httpServer) handle(c *config.Config) {
 	if basic.Enabled {
 		cfg.Basic = &auth.Basic{User: basic.User, Password: basic.Password, Accounts: s.accounts}
 	}
+	cfg.Commands = http.HandlerFunc(s.handleWithToken)
 	cfg.Proxy = auth.Proxy{PublicURL: s.Config.HTTP.PublicURL, Trusted: c.HTTP.TrustedProxies}
 	cfg.Guard.Scrapers = c.HTTP.MetricsFrom
 	console := consoleapi.New(s.console, consoleapi.Config{Log: s.Log, Accounts: s.accounts, Site: s.site,

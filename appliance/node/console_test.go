@@ -211,6 +211,7 @@ func TestTheConsoleAPIIsAsDocumented(t *testing.T) {
 			{"/jobs/" + runs + "/schema-changes", `{"changes":["a"],"decision":"approve"}`, 409},
 			{"/jobs/" + runs + "/schema-changes", `{"changes":["a"],"decision":"maybe"}`, 400},
 		},
+		"GET /jobs/{job}/outcome":        of("/outcome"),
 		"GET /jobs/{job}/report/summary": of("/report/summary"),
 		"POST /jobs/{job}/report/acceptances": {
 			{"/jobs/7/report/acceptances", `{"id":"a","count":1,"accepted":true}`, 404},
@@ -251,6 +252,7 @@ func TestTheConsoleAPIIsAsDocumented(t *testing.T) {
 		"POST /editor/connection": {{"/editor/connection", `{"text":"env {}","format":"hocon","kind":"source"}`, 422},
 			{"/editor/connection", `{"text":"sink { Jdbc { url = \"jdbc:sqlite:/tmp/none.db\" } }","format":"hocon","kind":"sink"}`, 200}},
 		"POST /editor/preview":     {{"/editor/preview", `{"text":"env {","format":"hocon"}`, 422}},
+		"POST /runs":               {{"/runs", `{"job":"unknown"}`, 404}},
 		"POST /jobs":               {{"/jobs", `{"text":"env {","format":"hocon"}`, 422}},
 		"GET /jobs/{job}/effect":   {{"/jobs/" + runs + "/effect?action=cancel", "", 200}, {"/jobs/" + runs + "/effect", "", 400}, {"/jobs/7/effect?action=cancel", "", 404}},
 		"POST /jobs/{job}/actions": {{"/jobs/" + ended + "/actions", `{"action":"cancel"}`, 409}, {"/jobs/7/actions", `{"action":"cancel"}`, 404}, {"/jobs/" + ended + "/actions", `{"action":"x"}`, 400}},

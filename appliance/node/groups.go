@@ -14,6 +14,7 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/foundation/report"
 )
 
 // A memberCheck returns an error unless the caller of ctx may use the job that a request names.
@@ -42,50 +43,67 @@ var (
 	exampleFields = []string{"Example", "Statement"}
 )
 
-// withholdRows returns an answer about a job without the examples and the quoted parts of errors of the runs that are hidden. It
-// changes what the answer refers to. hidden may be nil.
-func withholdRows(answer any, jobID string, hidden func(jobID string) bool) any {
-	if hidden == nil || answer == nil {
+// withholder removes the values of rows from answers.
+type withholder struct {
+	// hidden reports whether a run loses its examples and the quoted parts of its errors. It may be nil.
+	hidden func(jobID string) bool
+	// all removes the examples and the whole errors of every run.
+	all bool
+}
+
+// answer returns an answer about a job without what the caller may not see. It changes what the answer refers to.
+func (w withholder) answer(answer any, jobID string) any {
+	if answer == nil || (w.hidden == nil && !w.all) {
 		return answer
 	}
 	out := reflect.New(reflect.TypeOf(answer)).Elem()
 	out.Set(reflect.ValueOf(answer))
-	withholdIn(out, jobID, hidden)
+	w.value(out, jobID)
 	return out.Interface()
 }
 
-func withholdIn(v reflect.Value, jobID string, hidden func(string) bool) {
+func (w withholder) hides(jobID string) bool { return w.all || w.hidden(jobID) }
+
+func (w withholder) value(v reflect.Value, jobID string) {
 	switch v.Kind() {
 	case reflect.Pointer:
-		withholdIn(v.Elem(), jobID, hidden)
+		w.value(v.Elem(), jobID)
 	case reflect.Slice:
 		for i := range v.Len() {
-			withholdIn(v.Index(i), jobID, hidden)
+			w.value(v.Index(i), jobID)
 		}
 	case reflect.Struct:
+		if d, ok := v.Addr().Interface().(*report.Difference); ok && w.all { // its other texts have no values
+			d.Example, d.Statement = "", ""
+			return
+		}
 		if job, isJob := v.Interface().(state.Job); isJob {
 			jobID = job.ID
 		} else if id := v.FieldByName("JobID"); id.Kind() == reflect.String && id.String() != "" {
 			jobID = id.String()
 		}
 		for i := range v.NumField() {
-			withholdField(v.Field(i), v.Type().Field(i).Name, jobID, hidden)
+			w.field(v.Field(i), v.Type().Field(i).Name, jobID)
 		}
 	}
 }
 
-func withholdField(field reflect.Value, name, jobID string, hidden func(string) bool) {
+func (w withholder) field(field reflect.Value, name, jobID string) {
 	switch {
 	case !field.CanSet():
 	case field.Kind() != reflect.String:
-		withholdIn(field, jobID, hidden)
-	case field.Type() == reflect.TypeFor[advice.Packed]() && hidden(jobID):
+		w.value(field, jobID)
+	case field.Type() == reflect.TypeFor[advice.Packed]() && w.hides(jobID):
 		field.SetString("")
-	case slices.Contains(exampleFields, name) && hidden(jobID):
+	case slices.Contains(exampleFields, name) && w.hides(jobID):
 		field.SetString("")
-	case slices.Contains(errorFields, name) && hidden(jobID):
+	case w.all && name == "Detail":
+		field.SetString("")
+	case w.all && slices.Contains(errorFields, name) && field.String() != "":
+		field.SetString(conceal.Withheld)
+	case slices.Contains(errorFields, name) && w.hides(jobID):
 		field.SetString(conceal.Text(field.String(), nil))
-	case name == "Detail" && hidden(jobID):
+	case name == "Detail" && w.hides(jobID):
 		field.SetString(withholdInDetail(field.String()))
 	}
 }

@@ -52,6 +52,7 @@ var reservedRoutes = map[string][]attempt{
 		{"/saved-jobs", `{"name":"books","dry_run":true,"text":$PLAIN}`},
 		{"/saved-jobs", `{"name":"books","dry_run":true,"group":""}`},
 	},
+	"POST /runs":                  {{"/runs", `{"job":"books","key":"k"}`}, {"/runs", `{"text":$NAMED}`}, {"/runs", `{"text":$COPY}`}},
 	"POST /saved-job-actions":     {{"/saved-job-actions", `{"names":["books"],"action":"pause"}`}},
 	"DELETE /cleanups/{cleanup}":  {{"/cleanups/7", ""}},
 	"POST /alerts/rules":          {{"/alerts/rules", `{"name":"new","kind":"failed","job":"books"}`}, {"/alerts/rules", `{"name":"books","kind":"failed"}`}},
@@ -65,6 +66,7 @@ const sharedRoutes = `PUT /password, GET /tokens, POST /tokens, DELETE /tokens/{
 	GET /jobs/{job}/comparisons, GET /jobs/{job}/cutover, GET /jobs/{job}/schema-changes, GET /nodes, GET /nodes/{node},
 	GET /nodes/{node}/metrics, GET /events, GET /search, GET /stream, GET /job-summaries, GET /saved-jobs, GET /saved-jobs/{name},
 	GET /cleanups, GET /next-starts, GET /connection-types, GET /connections, POST /uploads, POST /uploads/sample, GET /tables,
+	GET /jobs/{job}/outcome,
 	GET /alerts, GET /plugins, GET /templates, GET /functions, GET /manual, GET /manual/{page}, GET /manual/pictures/{picture}`
 
 // reservedREST are SeaTunnel's endpoints for members. The others that are not for admins only read.
@@ -81,7 +83,8 @@ var reservedREST = map[string][]attempt{
 // reservedMethods has a request for each method with the rule groupMembers or serviceChecks.
 var reservedMethods = map[string]string{
 	"job.submit": usesLedger, "job.restore": `{"id":"$ID","restore":true}`, "job.wish": `{"id":"$ID"}`,
-	"job.logs": `{"id":"$ID"}`, "job.resync": `{"id":"$ID"}`, "job.schema.decide": `{"id":"$ID"}`, "job.cutover.request": `{"id":"$ID"}`,
+	"job.start": `{"job":"books","key":"k"}`,
+	"job.logs":  `{"id":"$ID"}`, "job.resync": `{"id":"$ID"}`, "job.schema.decide": `{"id":"$ID"}`, "job.cutover.request": `{"id":"$ID"}`,
 	"job.compare": `{"id":"$ID"}`, "job.definitions": `{"id":"$ID"}`, "job.forget": `{"name":"books"}`,
 	"rejected": `{"job_id":"$ID","action":"list"}`, "checkpoint.show": `{"key":{"JobID":"$ID"}}`,
 	"checkpoint.verify": `{"key":{"JobID":"$ID"}}`, "checkpoint.delete": `{"key":{"JobID":"$ID"}}`,
@@ -176,6 +179,7 @@ func TestWhoMayUseWhatBelongsToAGroup(t *testing.T) {
 		c.expectOutside(r, "", r.withoutLogin)
 	}
 	c.checkMethods()
+	c.checkTokenMethods()
 	if after := changes(); after != before {
 		t.Errorf("requests from outside the group have changed the state from %s to %s", before, after)
 	}

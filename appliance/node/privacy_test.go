@@ -157,6 +157,7 @@ func TestViewersAndAnalystsSeeNoRowData(t *testing.T) {
 			t.Errorf("%s does not give an analyst another fingerprint", path)
 		}
 	}
+	p.checkCommands(refused, rejected, unreadable)
 	for _, path := range readablePaths(printed, rejected, unreadable, refused) {
 		for role, language := range map[auth.Role]string{auth.Viewer: "zh", auth.Analyst: ""} {
 			if before, _, found := strings.Cut(p.get(role, path, language), planted); found {

@@ -1,0 +1,79 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"seikan/appliance/api"
+	"seikan/db/state"
+	"seikan/web"
+	"seikan/web/auth"
+)
+
+// This file serves seikan job and seikan apply on the HTTP port, for callers with an API token.
+
+type named interface{ Name() string }
+
+// tokenMethods has the methods that a token may call, by the lowest role. The roles are those of the console's routes.
+var tokenMethods = map[auth.Role][]named{
+	auth.Viewer: {
+		api.MethodAbout, api.MethodWarnings, api.MethodJob, api.MethodJobs, api.MethodJobsTables, api.MethodJobsFailing, api.MethodJobProgress,
+		api.MethodJobPipelines, api.MethodJobCheckpoints, api.MethodJobRuns, api.MethodJobEvents, api.MethodJobTables, api.MethodJobReport,
+		api.MethodJobSchema, api.MethodJobCutover, api.MethodSavedList, api.MethodSavedShow, api.MethodSavedTriggers, api.MethodCleanupList,
+	},
+	auth.Operator: {
+		api.MethodJobSubmit, api.MethodJobRestore, api.MethodJobStart, api.MethodSetDesired, api.MethodJobSchemaDecide,
+		api.MethodJobCutoverRequest, api.MethodJobResync, api.MethodJobLogs, api.MethodRejected, api.MethodJobForget, api.MethodSavedSave,
+		api.MethodSavedAct, api.MethodSavedActLabel, api.MethodSavedBackfill, api.MethodSavedDelete, api.MethodSavedHoldings,
+		api.MethodSavedRemove, api.MethodCleanupDismiss,
+	},
+	auth.Admin: {api.MethodJobMove},
+}
+
+// admitToken returns why the holder of a token may not call a method. user is nil if the token is not valid.
+func admitToken(user *auth.Login, method string) error {
+	if user == nil {
+		return fmt.Errorf("%w: it is wrong, revoked or expired; create one in the web console", api.ErrToken)
+	}
+	for role, methods := range tokenMethods {
+		if !slices.ContainsFunc(methods, func(m named) bool { return m.Name() == method }) {
+			continue
+		}
+		if !user.Role.Includes(role) {
+			return fmt.Errorf("%w: the command requires the %s role, and the token has the %s role", api.ErrToken, role, user.Role)
+		}
+		return nil
+	}
+	return fmt.Errorf("%w: only seikan job and seikan apply take one; give --at the node port as HOST:PORT", api.ErrToken)
+}
+
+type withoutRowsKey struct{}
+
+// seesNoRows reports whether the caller of ctx has a role that may not see the values of rows.
+func seesNoRows(ctx context.Context) bool { return ctx.Value(withoutRowsKey{}) != nil }
+
+// handleWithToken is the handler of web.CommandsPath. Neither a session nor the caller's address counts as a login.
+func (s *httpServer) handleWithToken(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set(api.AnsweredHeader, "1")
+	method := strings.TrimPrefix(r.URL.Path, web.CommandsPath)
+	r = r.Clone(r.Context())
+	r.Header.Del("Cookie")
+	user, err := s.accounts.Login(r)
+	if err != nil {
+		sendError(w, fmt.Errorf("%w: the token cannot be checked: %w", api.ErrNotReady, err))
+		return
+	}
+	if err := admitToken(user, method); err != nil {
+		sendError(w, err)
+		return
+	}
+	ctx := state.WithActor(state.WithCaller(r.Context(), user.Caller()), auth.ActorOf(r, user))
+	if !user.Role.Includes(auth.Operator) {
+		ctx = context.WithValue(ctx, withoutRowsKey{}, true)
+	}
+	r.URL.Path = api.Path + method
+	s.handleAdmin(w, r.WithContext(ctx))
+}
