@@ -16,8 +16,10 @@ var (
 	hostedAddressKeys = slices.Concat(addressKeys, []string{"warehouse", "kudu_masters", "zookeeper_quorum", "node_urls"})
 	hostedTableKeys   = []string{"table", "table_name", "collection", "index", "stable"}
 	hostedParentKeys  = []string{"database", "namespace", "keyspace", "project"}
+	hostedQueryKeys   = []string{"query", "sql", "cql"}
 
-	nameWord = lazyregexp.New(`[\pL\pN_$#-]+`)
+	queriedTable = lazyregexp.New(`(?i)(?:\bfrom\s|\bjoin\s|,)\s*([^\s,();]+)`)
+	nameWord     = lazyregexp.New(`[\pL\pN_$#-]+`)
 )
 
 // checkReplacedHostedInputs is checkReplacedInputs for the pairs with a hosted plugin.
@@ -60,8 +62,15 @@ func namesInput(source *conf.Node, tables []string, sink *conf.Node) bool {
 	if target == nil {
 		return false
 	}
+	statement := strings.Join(textsOf(source, hostedQueryKeys...), " ")
+	for _, m := range queriedTable.FindAllStringSubmatch(statement, -1) {
+		isBare := slices.Equal(wordsOf(m[1:]), target[len(target)-1:])
+		if isBare { // its schema is unknown
+			return true
+		}
+	}
 	target = append(target, wordsOf(textsOf(sink, hostedParentKeys...))...)
-	options := textsOf(source, slices.Concat(hostedTableKeys, hostedParentKeys, []string{"url", "base-url", "query", "sql", "cql"})...)
+	options := textsOf(source, slices.Concat(hostedTableKeys, hostedParentKeys, hostedQueryKeys, []string{"url", "base-url"})...)
 	read := wordsOf(slices.Concat(tables, options))
 	return !slices.ContainsFunc(target, func(word string) bool { return !slices.Contains(read, word) })
 }

@@ -24,6 +24,7 @@ func TestAHostedJobKnowsItsOwnInputByName(t *testing.T) {
 		"another database":  {lake("/lake", "a", "t"), lake("/lake", "b", "t"), false},
 		"a captured table":  {oracle, jdbc("SHOP.ORDERS"), true},
 		"another schema":    {oracle, jdbc("COPY.ORDERS"), false},
+		"a query":           {conf.ObjectOf("url", "u", "query", "select * from x"), conf.ObjectOf("url", "u", "table", "public.x"), true},
 		"a parent folder":   {conf.ObjectOf("path", "/d/in"), conf.ObjectOf("path", "/d/"), true},
 		"a sibling folder":  {conf.ObjectOf("path", "/d/in2"), conf.ObjectOf("path", "/d/in"), false},
 	} {

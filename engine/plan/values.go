@@ -20,7 +20,7 @@ func valuePolicy(source *SourceNode, f *plugin.SinkFactory, sink plugin.Resolved
 	case f.Rounds:
 	case limited:
 		p.Rounding = roundings[opts.String(plugin.RoundingOption.Key)]
-	case source.hosted() != nil:
+	case source.hosted() != nil, f.Hosted != nil:
 		opts.String(plugin.RoundingOption.Key) // the source applies it
 	default:
 		opts.Ignore(plugin.RoundingOption.Key, "the sink has no types that limit the digits of a value")
