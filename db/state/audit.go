@@ -138,6 +138,7 @@ type AuditDetail struct {
 	// DropsColumns indicates that the approval of a schema change drops columns from the targets.
 	DropsColumns bool `json:"drops_columns,omitempty"`
 	QueryDetail
+	TriggerDetail
 }
 
 // QueryDetail is the detail of HistoryQueried. With Count, it is of that many queries: TookMS and Rows are sums.

@@ -214,7 +214,7 @@ func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) er
 			d.statements = append(d.statements, db.S("DELETE FROM job_version WHERE name = ? AND (version >= ? OR version <= ?)", name, old.Version, s.Version-keptVersions),
 				db.S("INSERT INTO job_version(name, version, job_json, owner, changed_ms) VALUES (?, ?, ?, ?, ?)", name, old.Version, old.Job, old.Owner, ms(old.Changed)))
 		}
-		d.statements = append(d.statements, j.auditOfSaved(ctx, *s, ScheduleSaved, JobSaved)...)
+		d.statements = append(d.statements, j.auditOfSave(ctx, old, *s)...)
 		if s.Group != old.Group || (old.Version == 0 && s.Group != "") {
 			d.statements = append(d.statements, j.regroupJob(ctx, name, s.Group)...)
 		}
