@@ -45,7 +45,15 @@ func (w *Writer) putReport(ctx context.Context, r Report) error {
 			return err
 		}
 	}
-	return w.exec(ctx, "INSERT INTO report VALUES (?, ?, ?, ?)", run, r.Change, len(r.Differences), r.TablesOmitted)
+	if err := w.exec(ctx, "INSERT INTO report VALUES (?, ?, ?, ?)", run, r.Change, len(r.Differences), r.TablesOmitted); err != nil {
+		return err
+	}
+	interrupted, err := w.number(ctx, "SELECT finish_ms FROM run WHERE n = ? AND status IN ('FAILED', 'CANCELED') AND finish_ms IS NOT NULL", run)
+	if err != nil || interrupted == 0 {
+		return err
+	}
+	w.endedRun(interrupted)
+	return w.takeReportedRows(ctx, r.RunID())
 }
 
 // mergeReports returns the steps of a merge that take each report from the file with its later version. columns lists those of

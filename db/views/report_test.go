@@ -46,3 +46,28 @@ func TestAMergeKeepsTheLaterReportUntilItsRunExpires(t *testing.T) {
 		t.Errorf("an expired run has %s rows, and another one %s", expired, kept)
 	}
 }
+
+func TestAFailedRunHasTheCountsOfItsReport(t *testing.T) {
+	t.Parallel()
+	key := StartKey{"1", 1}
+	graph := &Graph{Vertices: []Vertex{{ID: 2, Pipeline: 1, Kind: Sink, Name: "pipeline-1 [Sink[0]-Jdbc]"}}, Routes: make([]Route, 1)}
+	graph.Routes[0].Source.Path = "a"
+	graph.Routes[0].Target.Path = "b"
+	running := Batch{Runs: []Run{{StartKey: key, Status: "RUNNING", Graph: graph}}}
+	failed := Batch{Runs: []Run{{StartKey: key, Status: "FAILED", FinishMS: 2000, Tables: []TableCounters{}}}}
+	reported := Batch{Reports: []Report{{StartKey: key}}}
+	reported.Reports[0].Tables = []report.Table{{Pipeline: 1, Sink: "Sink[0]-Jdbc", Table: "b", Read: 54, Written: 53}}
+	const counts = `SELECT concat_ws(' ', source_rows, sink_rows, rows_out, run_rows)
+		FROM job_runs JOIN vertices USING (run_id) JOIN table_stats USING (run_id) WHERE side = 'sink'`
+	for _, batches := range [][]Batch{{running, reported, failed}, {running, failed, reported}} {
+		w, _ := newWriter(t)
+		for _, b := range batches {
+			if err := w.Put(t.Context(), b); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got := w.text(t, counts); got != "54 53 53 53" {
+			t.Errorf("the counts are %s", got)
+		}
+	}
+}

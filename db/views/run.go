@@ -139,10 +139,12 @@ func (w *Writer) putRun(ctx context.Context, r Run) error {
 	if err := w.exec(ctx, "UPDATE run SET latest = 0 WHERE job_id = ? AND start_no < ? AND latest = 1", r.JobID, r.StartNo); err != nil {
 		return err
 	}
-	if r.Tables == nil {
-		return nil
+	if r.Tables != nil {
+		if err := w.putTables(ctx, id, r.Tables); err != nil {
+			return err
+		}
 	}
-	return w.putTables(ctx, id, r.Tables)
+	return w.takeReportedRows(ctx, id)
 }
 
 // JobFile is the file that a job without a name comes from.

@@ -14,7 +14,7 @@ var taskViews = []view{
 		count("parallelism", "v.parallelism", "subtasks"),
 		text("table_paths_json", "v.tables_json", "tables"),
 		count("rows_in", "(SELECT sum(l.rows_in) FROM task_load l WHERE l.run = r.n AND l.pipeline = v.pipeline AND l.vertex = v.vertex)", "rows from the vertices before it"),
-		count("rows_out", "(SELECT sum(l.rows_out) FROM task_load l WHERE l.run = r.n AND l.pipeline = v.pipeline AND l.vertex = v.vertex)", "rows sent on, or written by a sink"),
+		count("rows_out", rowsOut, "rows sent on, or written by a sink"),
 		bytes("bytes_in", "(SELECT sum(l.bytes_in) FROM task_load l WHERE l.run = r.n AND l.pipeline = v.pipeline AND l.vertex = v.vertex)", "size of rows_in; NULL if unknown"),
 		bytes("bytes_out", "(SELECT sum(l.bytes_out) FROM task_load l WHERE l.run = r.n AND l.pipeline = v.pipeline AND l.vertex = v.vertex)", "size of rows_out; NULL if unknown"),
 		ratio("busy_ratio_avg", part("l.busy_ms"), "fraction of the time that it worked"),

@@ -40,6 +40,9 @@ func (a *API) graphNow(ctx context.Context, e *entry) (Graph, error) {
 		if err := a.addTotals(ctx, &g, id); err != nil {
 			return g, err
 		}
+		if err := a.addWrittenRows(ctx, &g, e); err != nil {
+			return g, err
+		}
 	}
 	g.AtMS = a.now().UnixMilli()
 	return g, nil

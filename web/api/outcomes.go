@@ -92,6 +92,9 @@ func (a *API) readOutcomes(ctx context.Context, ids []string) (map[string]*entry
 		if !row.Finished.Equal(old.row.Finished) { // started again
 			continue
 		}
+		if row.Metrics, err = a.reportedMetrics(ctx, old, row); err != nil {
+			return nil, err
+		}
 		e := old.forRow(row).numbered(old.job.RunNo, old.job.SubmittedBy)
 		if e.job.Error, err = a.b.Jobs().Cause(ctx, row.ID, row.RunNo, row.Error); err != nil {
 			return nil, err

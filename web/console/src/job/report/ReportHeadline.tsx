@@ -55,7 +55,7 @@ function detailsOf(t: Translate, format: Formats, { job, summary }: Facts): stri
   const out: string[] = []
   if (job.state === 'failed') out.push(t('failedEarly'))
   if (job.state === 'canceled') out.push(t('canceledEarly'))
-  if (isInterrupted(job) && job.sink_rows > total.written) out.push(t('endsAtCheckpoint', { count: job.sink_rows }))
+  if (isInterrupted(job)) out.push(t('endsAtCheckpoint'))
   if (job.job_mode === 'STREAMING' && !job.cut_over) out.push(t('spansRuns'))
   if (total.filtered) out.push(t('wereFiltered', { count: total.filtered }))
   if (total.replaced) out.push(t('wereReplaced', { count: total.replaced }))

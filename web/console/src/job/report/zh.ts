@@ -20,7 +20,7 @@ export default {
   rowsRejected_other: '脏数据 {{count}} 条',
   failedEarly: '本次运行失败，目标端的数据可能不完整。',
   canceledEarly: '本次运行已取消，目标端的数据可能不完整。',
-  endsAtCheckpoint_other: '报告只统计到最后一个检查点。作业共发出 {{count}} 条数据，可能已在目标端。',
+  endsAtCheckpoint: '只统计到最后一个检查点，目标端可能还有之后写入的数据。',
   spansRuns: '作业恢复运行后继续累计。',
   wereFiltered_other: '{{count}} 条被过滤。',
   wereReplaced_other: '{{count}} 条被主键相同的后续数据覆盖。',
