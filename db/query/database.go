@@ -26,6 +26,8 @@ type database struct {
 	tls    *libc.TLS
 	handle uintptr
 	guard  *guard
+
+	dialect Dialect
 }
 
 // Preparation is what a dialect adds to SQLite.
@@ -56,13 +58,14 @@ func openDatabase(path string, dialect Dialect) (_ *database, err error) {
 	} else if err != nil {
 		return nil, err
 	}
-	d := &database{file: info, tls: libc.NewTLS(), guard: newGuard()}
+	d := &database{file: info, tls: libc.NewTLS(), guard: newGuard(), dialect: dialect}
 	defer func() {
 		if err != nil {
 			_ = d.close()
 		}
 	}()
 	registerDateTrunc()
+	registerTimeChecks()
 	if once := dialects[dialect].Once; once != nil {
 		once()
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // explain adds to SQLite's message what to do, and where the error is if SQLite doesn't say so.
-func (e *Error) explain(sql string) {
+func (e *Error) explain(sql string, dialect Dialect) {
 	if e.name != "" {
 		e.locate(sql, e.name)
 	}
@@ -46,6 +46,9 @@ func (e *Error) explain(sql string) {
 		hint = "The query ends too early. Perhaps a parenthesis is not closed."
 	case strings.HasPrefix(what, "cannot modify"):
 		e.Code, e.Message = ReadOnly, errReadOnly.Message
+	}
+	if other := postgresHints[hint]; other != "" && dialect == Postgres {
+		hint = other
 	}
 	if hint != "" {
 		e.Message = strings.TrimSuffix(e.Message, ".") + ". " + hint
@@ -146,6 +149,18 @@ var functions = map[string]string{
 	"least": "Use min(a, b).", "left": "Use substr(x, 1, n).", "right": "Use substr(x, -n).", "isnull": "Use ifnull(x, y).", "nvl": "Use ifnull(x, y).",
 	"percentile_cont": "Use percentile(x, 95).", "to_timestamp": "Use datetime(x, 'unixepoch').", "from_unixtime": "Use datetime(x, 'unixepoch').",
 	"unix_timestamp": "Use unixepoch(x).", "regexp": "Use LIKE or GLOB.", "regexp_like": "Use LIKE or GLOB.",
+}
+
+// postgresHints replace the hints that teach SQLite's functions.
+var postgresHints = map[string]string{
+	intervals:                   "Times are calculated like this: now() - interval '1 hour'.",
+	months:                      "Use extract or to_char, such as to_char(submitted_at, 'YYYY-MM').",
+	ages:                        "Subtract the times, such as finished_at - started_at.",
+	functions["getdate"]:        "Use now().",
+	functions["nvl"]:            "Use coalesce(x, y).",
+	functions["from_unixtime"]:  "Use to_timestamp(x).",
+	functions["unix_timestamp"]: "Use extract(epoch FROM x).",
+	functions["regexp"]:         "Use the operator ~.",
 }
 
 // syntaxHint looks at the word where SQLite has stopped, and the one before it.

@@ -30,7 +30,7 @@ func (d *database) prepare(text string) (*statement, error) {
 	defer libc.Xfree(d.tls, begin)
 	handle, rest, err := d.prepareAt(begin)
 	if known := (*Error)(nil); errors.As(err, &known) && (known.Code == BadSQL || known.name != "") {
-		known.explain(text)
+		known.explain(text, d.dialect)
 	}
 	if err != nil {
 		return nil, err

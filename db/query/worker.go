@@ -171,10 +171,15 @@ func (d *database) query(r request, a *answer, watch *watch) error {
 	if !s.readsOnly() {
 		return errReadOnly
 	}
+	names := s.names() // the checks would appear in them
+	if checked := d.prepareChecked(text); checked != nil {
+		defer checked.close()
+		s = checked
+	}
 	if err := s.bind(args, r.Names); err != nil {
 		return err
 	}
-	a.begin(s.names(), d.guard.kinds)
+	a.begin(names, d.guard.kinds)
 	for {
 		more, err := s.step()
 		if err == nil && watch.stopped() {
