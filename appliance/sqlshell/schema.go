@@ -27,7 +27,7 @@ func schemaOf(s api.SQLSchema) *Schema {
 		out.Views = append(out.Views, d)
 	}
 	for _, q := range s.Questions {
-		out.Questions = append(out.Questions, views.Question(q))
+		out.Questions = append(out.Questions, views.Question{ID: q.ID, Title: q.Title, SQL: q.SQL})
 	}
 	return out
 }

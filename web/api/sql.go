@@ -45,7 +45,7 @@ func (a *API) answerSQL(c *Call, in *SQLQuery, otherwise string) error {
 		return sqlProblem("", &query.Error{Code: query.NotReady, Message: "This node has no history yet. Try again in a few seconds.", Offset: -1})
 	}
 	began := a.now()
-	rows, err := g.Query(c.ctx(), query.Query{SQL: in.SQL, Args: args, Limits: query.Limits{Rows: in.MaxRows}, By: c.asker()})
+	rows, err := startQuery(c.ctx(), g, query.Query{SQL: in.SQL, Args: args, Limits: query.Limits{Rows: in.MaxRows}, By: c.asker()})
 	if err != nil {
 		return sqlProblem(in.SQL, err)
 	}
@@ -82,7 +82,7 @@ func (a *API) sqlSchema(c *Call) error {
 		out.Views = append(out.Views, view)
 	}
 	for _, q := range views.Questions() {
-		out.Questions = append(out.Questions, SQLQuestion{q.ID, q.Title, q.SQL})
+		out.Questions = append(out.Questions, SQLQuestion{q.ID, q.Title, q.SQL, q.PostgresSQL()})
 	}
 	return c.answer(out)
 }

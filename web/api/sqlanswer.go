@@ -34,7 +34,7 @@ type encodedResult struct {
 
 // writeSQL writes the whole result before any of it is sent. So the status and the headers are right, an incomplete result is
 // never taken for a complete one, and a slow client does not keep the query open.
-func (a *API) writeSQL(to *encodedResult, rows *query.Rows, name string, in *SQLQuery, began time.Time) error {
+func (a *API) writeSQL(to *encodedResult, rows sqlRows, name string, in *SQLQuery, began time.Time) error {
 	to.asOf = rows.AsOf
 	if name == "json" {
 		to.contentType = "application/json"
@@ -71,7 +71,7 @@ func (a *API) writeSQL(to *encodedResult, rows *query.Rows, name string, in *SQL
 }
 
 // writeResult writes an SQLResult.
-func (a *API) writeResult(to io.Writer, rows *query.Rows, began time.Time) error {
+func (a *API) writeResult(to io.Writer, rows sqlRows, began time.Time) error {
 	columns := make([]SQLColumn, len(rows.Columns))
 	for i, c := range rows.Columns {
 		columns[i] = SQLColumn{c.Name, c.Kind}

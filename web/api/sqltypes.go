@@ -2,7 +2,8 @@ package api
 
 // SQLQuery is a query of the history. The views and their columns are in SQLSchema.
 type SQLQuery struct {
-	SQL string `json:"sql"` // one statement
+	// SQL is one statement in SQLite's dialect or, after "SET dialect = postgres;", in that of the PostgreSQL port.
+	SQL string `json:"sql"`
 	// Params are the values of its parameters: an array for ?, an object for :name.
 	Params any `json:"params,omitempty"`
 	// Format of the answer: json (default), objects (JSON with an object for each row), ndjson, csv, markdown, table, parquet or xlsx.
@@ -60,6 +61,8 @@ type SQLQuestion struct {
 	ID    string `json:"id"`    // such as slowest_jobs
 	Title string `json:"title"` // the question in English
 	SQL   string `json:"sql"`
+	// PostgresSQL is the same query in the dialect of the PostgreSQL port.
+	PostgresSQL string `json:"postgres_sql,omitempty"`
 }
 
 // SavedQuery is a query that a user has saved. All analysts of the cluster see it.

@@ -73,7 +73,7 @@ test('a question is asked, changed and shared by keyboard alone', async () => {
 test('an error is shown at its place, and a result becomes a chart, a file and a saved query', async () => {
   const { page, errors } = await open({ ...plain, theme: 'dark' })
   await visit(page, '/sql')
-  await ask(page, "-- 作业 by hour\nSELECT hour, 'node-' || n AS node,\n  hours * n AS tasks\nFROM (SELECT value AS hour FROM json_each('[1,2,3]')), (SELECT value AS n FROM json_each('[1,2]'))")
+  await ask(page, "-- 作业 by hour\nSELECT hour, 'node-' || n AS node,\n  hours * n AS tasks\nFROM generate_series(1, 3) h(hour), generate_series(1, 2) s(n)")
   await page.getByRole('alert').getByText('Line 3, column 3').waitFor()
   await page.locator('.cm-line.bad .here', { hasText: /^hours$/ }).waitFor()
   await page.getByRole('button', { name: 'Show in query' }).press('Enter')
@@ -97,11 +97,24 @@ test('an error is shown at its place, and a result becomes a chart, a file and a
   await page.getByRole('dialog').waitFor({ state: 'hidden' })
   await page.getByRole('group', { name: 'Show' }).getByRole('button', { name: 'Saved', exact: true }).click()
   await page.getByRole('button', { name: '作业 by hour', exact: true }).waitFor()
+  await page.getByRole('button', { name: 'SQLite' }).click()
+  await page.getByRole('button', { name: '作业 by hour', exact: true }).click()
+  await page.getByRole('button', { name: 'PostgreSQL', pressed: true }).waitFor()
   await isAccessible(page)
   await page.getByRole('button', { name: 'Delete 作业 by hour' }).click()
   await page.getByRole('button', { name: 'Delete query' }).click()
   await page.getByText('None yet').waitFor()
   expect(errors).toEqual([])
+})
+
+test('an earlier link keeps the dialect of SQLite, which refuses to subtract times', async () => {
+  const { page } = await open()
+  await visit(page, '/sql#q=SELECT+snapshot_at+-+snapshot_at+FROM+schema_info')
+  await page.getByRole('button', { name: 'Run query' }).click()
+  await page.getByRole('alert').getByText('cannot be subtracted').waitFor()
+  await page.getByRole('button', { name: 'PostgreSQL' }).click()
+  await page.getByRole('button', { name: 'Run query' }).click()
+  await cells(page).getByText('00:00:00').waitFor()
 })
 
 variation('a long result scrolls and says that it was cut off, and a long query can be canceled', async () => {

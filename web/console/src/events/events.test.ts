@@ -53,8 +53,8 @@ test('exported text stays text in spreadsheets', () => {
 
 test('the SQL page gets the same filter', () => {
   const sql = sqlOf({ q: "O'Neil", type: 'access', since: '24h', severity: 'warning' })
-  expect(sql).toContain("event_ms >= unixepoch('now', '-24 hours') * 1000")
-  expect(sql).toContain("instr(lower(job_name), 'o''neil')")
+  expect(sql).toContain("event_ms >= extract(epoch FROM now() - interval '24 hours') * 1000")
+  expect(sql).toContain("strpos(lower(job_name), 'o''neil')")
   expect(sql).toContain("severity <> 'info'")
   expect(sqlOf({})).toContain("WHERE event_type <> 'job_status'\nORDER BY")
 })

@@ -1,3 +1,4 @@
+import { inDialect } from '../sql/prefix'
 import type { Query } from './query'
 
 // As the API filters them.
@@ -16,14 +17,15 @@ export function sqlOf({ q, type, since, severity }: Query): string {
   if (type && kinds[type]) where.push(kinds[type])
   if (severity) where.push("severity <> 'info'")
   const [, count, unit = ''] = /^(\d+)([mhd])$/.exec(since ?? '') ?? []
-  if (count) where.push(`event_ms >= unixepoch('now', '-${count} ${units[unit]}') * 1000`)
+  if (count) where.push(`event_ms >= extract(epoch FROM now() - interval '${count} ${units[unit]}') * 1000`)
   if (q) {
     const text = `'${q.toLowerCase().replaceAll("'", "''")}'`
-    where.push(`(instr(lower(message || ' ' || actor || ' ' || client_ip || ' ' || node_id || ' ' || job_id || ' ' || attrs_json), ${text})
-    OR job_id IN (SELECT job_id FROM job_runs WHERE instr(lower(job_name), ${text})))`)
+    where.push(`(strpos(lower(message || ' ' || actor || ' ' || client_ip || ' ' || node_id || ' ' || job_id || ' ' || attrs_json), ${text}) > 0
+    OR job_id IN (SELECT job_id FROM job_runs WHERE strpos(lower(job_name), ${text}) > 0))`)
   }
-  return `SELECT event_at, event_type, severity, actor, client, client_ip, job_id, node_id, message, attrs_json
+  const sql = `SELECT event_at, event_type, severity, actor, client, client_ip, job_id, node_id, message, attrs_json
 FROM events
 WHERE ${where.join('\n  AND ')}
 ORDER BY event_ms DESC`
+  return inDialect('postgres', sql)
 }

@@ -3,14 +3,18 @@ import { CheckIcon, LinkIcon, PlayIcon, SquareIcon, StarIcon, Table2Icon } from 
 import { useState } from 'react'
 
 import { keyOf } from '../api/queries'
+import { Choice } from '../components/Choice'
 import { useCopy } from '../components/Command'
 import { hashOf } from './link'
+import type { Dialect } from './prefix'
 import { SaveQuery } from './SaveQuery'
 import { useText } from './text'
 import { titleOf } from './tokens'
 
 interface Props {
   text: string
+  dialect: Dialect
+  setDialect: (dialect: Dialect) => void
   running: boolean
   run: () => void
   cancel: () => void
@@ -18,8 +22,13 @@ interface Props {
   toggleSide: () => void
 }
 
+const dialects = [
+  ['postgres', 'PostgreSQL'],
+  ['sqlite', 'SQLite'],
+] as const
+
 /** The title of the query, and what can be done with it. */
-export function AskBar({ text, running, run, cancel, sideOpen, toggleSide }: Props) {
+export function AskBar({ text, dialect, setDialect, running, run, cancel, sideOpen, toggleSide }: Props) {
   const t = useText()
   const client = useQueryClient()
   const [copied, copy] = useCopy(`${location.origin}/console/sql${hashOf(text)}`)
@@ -33,6 +42,7 @@ export function AskBar({ text, running, run, cancel, sideOpen, toggleSide }: Pro
   return (
     <div className="ask-bar">
       <h2 className="clip">{titleOf(text) || t('untitled')}</h2>
+      <Choice label={t('dialect')} options={dialects} value={dialect} choose={setDialect} />
       <button className="btn quiet side-toggle" aria-expanded={sideOpen} onClick={toggleSide}>
         <Table2Icon className="i" aria-hidden />
         <span>{t('tables')}</span>

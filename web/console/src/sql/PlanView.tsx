@@ -2,16 +2,17 @@ import { useQuery } from '@tanstack/react-query'
 
 import { api, Problem } from '../api/client'
 import { type Step, planOf } from './plan'
+import { bodyOf, dialectOf, inDialect } from './prefix'
 import { useText } from './text'
 import { Trouble } from './Trouble'
 
 /** How the node runs a query, as a tree. */
 export function PlanView({ sql }: { sql: string }) {
   const t = useText()
-  // The query has lines of its own, so that the place of an error is right but for the first one.
+  const explained = inDialect(dialectOf(sql), `EXPLAIN QUERY PLAN\n${bodyOf(sql)}`)
   const { data, error } = useQuery<Step[], Problem>({
     queryKey: ['plan', sql],
-    queryFn: async ({ signal }) => planOf((await api.POST('/sql', { body: { sql: `EXPLAIN QUERY PLAN\n${sql}` }, signal })).data ?? { rows: [] }),
+    queryFn: async ({ signal }) => planOf((await api.POST('/sql', { body: { sql: explained }, signal })).data ?? { rows: [] }),
     retry: false,
   })
   return (

@@ -16,16 +16,20 @@ import { language } from './language'
 import { hashOf, queryOf } from './link'
 import { keepPast, pastOf, withQuery } from './past'
 import { placeOf } from './place'
+import { bodyOf, type Dialect, dialectOf, inDialect } from './prefix'
 import { type Outcome, useRun } from './run'
 import { Side } from './Side'
 import { useSlow } from './slow'
 import { useText } from './text'
 import { Trouble } from './Trouble'
 
-const extensions = language(() => queries.getQueryData(keyOf('/sql/schema')))
-
 /** What the page had when the user left it. */
-const left: { text?: string; outcome?: Outcome; pane?: Pane } = {}
+const left: { text?: string; dialect?: Dialect; outcome?: Outcome; pane?: Pane } = {}
+
+const extensions = language(
+  () => queries.getQueryData(keyOf('/sql/schema')),
+  () => left.dialect,
+)
 
 /** The editor with the schema beside it and the result below. */
 export function Workbench({ user }: { user: string }) {
@@ -34,8 +38,10 @@ export function Workbench({ user }: { user: string }) {
   const place = useLocation()
   const navigate = useNavigate()
   const linked = queryOf(place.hash)
-  const [first] = useState(() => linked ?? left.text ?? `-- ${t('starterTitle')}\n${starter}`)
-  const [text, setText] = useState(first)
+  const [first] = useState(() => linked ?? left.text ?? inDialect('postgres', `-- ${t('starterTitle')}\n${starter}`))
+  const [body, setBody] = useState(bodyOf(first))
+  const [dialect, setDialect] = useState(first.trim() ? dialectOf(first) : 'postgres')
+  const text = inDialect(dialect, body)
   const [view, setView] = useState<EditorView>()
   const [pane, setPane] = useState(left.pane ?? 'table')
   const [planned, setPlanned] = useState(first)
@@ -46,8 +52,8 @@ export function Workbench({ user }: { user: string }) {
   const { outcome, since, run, cancel, clear } = useRun(left.outcome && (!linked || linked === left.outcome.sql) ? left.outcome : undefined)
   const slow = useSlow(!!since)
   useEffect(() => {
-    Object.assign(left, { text, outcome, pane })
-  }, [text, outcome, pane])
+    Object.assign(left, { text, dialect, outcome, pane })
+  }, [text, dialect, outcome, pane])
 
   useEffect(() => keepPast(user, past), [user, past])
 
@@ -57,7 +63,8 @@ export function Workbench({ user }: { user: string }) {
     hash.current = place.hash
     const other = queryOf(place.hash)
     if (!view || other === undefined) return
-    replace(view, other)
+    replace(view, bodyOf(other))
+    setDialect(dialectOf(other))
     clear()
   }, [place.hash, view, clear])
 
@@ -75,14 +82,15 @@ export function Workbench({ user }: { user: string }) {
         mark(view, [])
       }
       const problem = (await run(sql))?.problem
-      const at = problem && placeOf(problem)
-      if (view && at && view.state.doc.toString() === sql) mark(view, [{ ...at, text: problem.message }])
+      const at = problem && placeOf(problem, sql)
+      if (view && at && view.state.doc.toString() === bodyOf(sql)) mark(view, [{ ...at, text: problem.message }])
     },
     [navigate, run, user, view],
   )
   const open = useCallback(
     (sql: string) => {
-      if (view) replace(view, sql)
+      if (view) replace(view, bodyOf(sql))
+      setDialect(dialectOf(sql))
       setSideOpen(false)
       void ask(sql)
     },
@@ -97,13 +105,13 @@ export function Workbench({ user }: { user: string }) {
   )
   const choose = useCallback(
     (next: Pane) => {
-      if (next === 'plan') setPlanned(view?.state.doc.toString() ?? '')
+      if (next === 'plan') setPlanned(inDialect(dialect, view?.state.doc.toString() ?? ''))
       setPane(next)
     },
-    [view],
+    [view, dialect],
   )
   const problem = failed ?? (slow ? undefined : outcome?.problem)
-  const at = problem && placeOf(problem)
+  const at = problem && placeOf(problem, outcome?.sql)
   return (
     <div className="sql full">
       <h1 className="sr">{t('title')}</h1>
@@ -117,8 +125,17 @@ export function Workbench({ user }: { user: string }) {
       />
       <div className="work">
         <div className="ask">
-          <AskBar text={text} running={slow} run={() => void ask(text)} cancel={cancel} sideOpen={sideOpen} toggleSide={() => setSideOpen(!sideOpen)} />
-          <Editor label={t('query')} text={first} onText={setText} onRun={() => void ask(text)} onView={setView} extensions={extensions} />
+          <AskBar
+            text={text}
+            dialect={dialect}
+            setDialect={setDialect}
+            running={slow}
+            run={() => void ask(text)}
+            cancel={cancel}
+            sideOpen={sideOpen}
+            toggleSide={() => setSideOpen(!sideOpen)}
+          />
+          <Editor label={t('query')} text={bodyOf(first)} onText={setBody} onRun={() => void ask(text)} onView={setView} extensions={extensions} />
         </div>
         {problem && (
           <Trouble problem={problem} place={at} go={() => view && at && goTo(view, at)} />
@@ -135,7 +152,7 @@ export function Workbench({ user }: { user: string }) {
   )
 }
 
-const starter = `SELECT job_name, status, submitted_at, duration_ms / 1000.0 AS took_s, sink_rows
+const starter = `SELECT job_name, status, submitted_at, finished_at - started_at AS took, sink_rows
 FROM job_runs
 ORDER BY submitted_ms DESC
 LIMIT 100`

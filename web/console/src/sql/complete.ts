@@ -1,5 +1,6 @@
 import type { SQLSchema } from '../api/client'
-import { functions, keywords } from './dialect'
+import { functions, keywords, keywordsOf } from './dialect'
+import type { Dialect } from './prefix'
 import { nameOf, type Token, tokens } from './tokens'
 
 export interface Option {
@@ -25,7 +26,7 @@ type Columns = SQLSchema['views'][number]['columns']
 const clauses = /^(where|group|having|order|limit|on|using|join|left|right|full|inner|outer|cross|natural|union|intersect|except|window|select)$/i
 
 /** What can be written at a position of a query. Unless it was asked for, nothing is offered where any word could follow. */
-export function complete(sql: string, at: number, schema: SQLSchema | undefined, asked = false): Offer | undefined {
+export function complete(sql: string, at: number, schema: SQLSchema | undefined, asked = false, dialect: Dialect = 'sqlite'): Offer | undefined {
   const all = tokens(sql)
   const code = all.filter(t => t.kind !== 'comment')
   const inside = all.find(t => t.from < at && (at < t.to || (at === t.to && open(t))))
@@ -61,9 +62,9 @@ export function complete(sql: string, at: number, schema: SQLSchema | undefined,
     from,
     options: [
       ...options.filter(o => !known.has(o.label) && known.add(o.label)),
-      ...Object.entries(functions).map(([name, detail]): Option => ({ label: name, apply: `${name}(`, kind: 'function', detail, boost: 10 })),
+      ...Object.entries(functions[dialect]).map(([name, detail]): Option => ({ label: name, apply: `${name}(`, kind: 'function', detail, boost: 10 })),
       ...named,
-      ...keywords.map((word): Option => ({ label: cased(word), apply: upper ? word.toUpperCase() : word, kind: 'keyword', boost: 20 })),
+      ...keywordsOf[dialect].map((word): Option => ({ label: cased(word), apply: upper ? word.toUpperCase() : word, kind: 'keyword', boost: 20 })),
     ],
   }
 }

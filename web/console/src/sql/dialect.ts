@@ -1,45 +1,41 @@
 import { SQLDialect } from '@codemirror/lang-sql'
 
-/** Keywords of a query in SQLite. Names of columns, such as rows, are left out. */
-export const keywords = (
+import type { Dialect } from './prefix'
+
+/** Keywords of both dialects. Names of columns, such as rows, are left out. */
+const commonKeywords = (
   'select distinct all from where group by having order asc desc limit offset nulls first last with recursive as materialized not union intersect except values ' +
-  'join left right full inner outer cross natural on using and or in is null like glob regexp match between exists escape collate nocase ' +
+  'join left right full inner outer cross natural on using and or in is null like between exists escape collate ' +
   'case when then else end cast over partition range unbounded preceding following current row filter window explain query plan isnull notnull'
 ).split(' ')
 
-/** Functions that help with the history, with what they return. */
-export const functions: Readonly<Record<string, string>> = {
+/** The keywords of each dialect. */
+export const keywordsOf: Record<Dialect, string[]> = {
+  postgres: [...commonKeywords, 'ilike', 'interval', 'within', 'current_date'],
+  sqlite: [...commonKeywords, 'glob', 'regexp', 'match', 'nocase'],
+}
+
+/** The keywords of either dialect. */
+export const keywords = [...new Set(Object.values(keywordsOf).flat())]
+
+const commonFunctions = {
   avg: '(x)',
   count: '(*)',
-  group_concat: '(x, separator)',
   max: '(x)',
   min: '(x)',
   sum: '(x)',
-  total: '(x)',
   abs: '(x)',
   ceil: '(x)',
   floor: '(x)',
   round: '(x, digits)',
   coalesce: '(x, y, …)',
-  ifnull: '(x, y)',
-  iif: '(condition, x, y)',
   nullif: '(x, y)',
-  instr: '(text, part)',
   length: '(text)',
   lower: '(text)',
   upper: '(text)',
-  printf: '(format, …)',
   replace: '(text, old, new)',
   substr: '(text, start, length)',
   trim: '(text)',
-  date: "('now', '-7 days')",
-  datetime: "('now', '-12 hours')",
-  julianday: '(time)',
-  strftime: "('%H:00', time)",
-  time: '(time)',
-  unixepoch: "('now')",
-  json_extract: '(json, path)',
-  json_each: '(json)',
   dense_rank: '() OVER (…)',
   first_value: '(x) OVER (…)',
   lag: '(x) OVER (…)',
@@ -51,10 +47,44 @@ export const functions: Readonly<Record<string, string>> = {
   row_number: '() OVER (…)',
 }
 
-/** SQLite's queries, for the editor's colors. */
+/** Functions that help with the history, with their arguments. */
+export const functions: Record<Dialect, Readonly<Record<string, string>>> = {
+  postgres: {
+    ...commonFunctions,
+    date_trunc: "('day', time)",
+    extract: '(epoch FROM x)',
+    generate_series: '(first, last, step)',
+    greatest: '(x, y, …)',
+    least: '(x, y, …)',
+    now: '()',
+    percentile_cont: '(0.95) WITHIN GROUP (ORDER BY x)',
+    string_agg: '(x, separator)',
+    strpos: '(text, part)',
+    to_char: "(time, 'YYYY-MM')",
+  },
+  sqlite: {
+    ...commonFunctions,
+    group_concat: '(x, separator)',
+    total: '(x)',
+    ifnull: '(x, y)',
+    iif: '(condition, x, y)',
+    instr: '(text, part)',
+    printf: '(format, …)',
+    date: "('now', '-7 days')",
+    datetime: "('now', '-12 hours')",
+    julianday: '(time)',
+    strftime: "('%H:00', time)",
+    time: '(time)',
+    unixepoch: "('now')",
+    json_extract: '(json, path)',
+    json_each: '(json)',
+  },
+}
+
+/** The words of both dialects, for the editor's colors. */
 export const dialect = SQLDialect.define({
   keywords: keywords.join(' '),
-  builtin: Object.keys(functions).join(' '),
+  builtin: Object.keys({ ...functions.postgres, ...functions.sqlite }).join(' '),
   types: 'integer real text blob',
   operatorChars: '*+-%<>!=&|/~',
   identifierQuotes: '`"',

@@ -5,6 +5,7 @@ export default {
   openOverview: 'Open overview',
 
   query: 'SQL query',
+  dialect: 'SQL dialect',
   untitled: 'New query',
   starterTitle: 'Latest runs',
   run: 'Run query',

@@ -7,14 +7,15 @@ import type { SQLSchema } from '../api/client'
 import { completion } from '../editor/completion'
 import { complete, isComplete } from './complete'
 import { dialect } from './dialect'
+import type { Dialect } from './prefix'
 
 const types = { column: 'property', view: 'class', function: 'function', keyword: 'keyword' }
 const word = /^[\p{L}_][\p{L}\d_$]*$/u
 
-/** SQLite's language with completion of what the schema has, once it is loaded. */
-export function language(schema: () => SQLSchema | undefined): Extension {
+/** SQL with completion of what the schema has, once it is loaded. */
+export function language(schema: () => SQLSchema | undefined, chosen: () => Dialect | undefined): Extension {
   const source = ({ state, pos, explicit }: CompletionContext): CompletionResult | null => {
-    const offer = complete(state.doc.toString(), pos, schema(), explicit)
+    const offer = complete(state.doc.toString(), pos, schema(), explicit, chosen())
     if (!offer || isComplete(offer, state.sliceDoc(offer.from, pos))) return null
     return {
       from: offer.from,

@@ -1,3 +1,5 @@
+import { bodyOf } from './prefix'
+
 /** A piece of SQL: word, quoted (a name in quotes), string, number, comment or sign (any other character). */
 export interface Token {
   kind: 'word' | 'quoted' | 'string' | 'number' | 'comment' | 'sign'
@@ -27,12 +29,12 @@ export function nameOf(token: Token): string {
 
 /** The title that a query has in its first line: -- How busy is each job? */
 export function titleOf(sql: string): string {
-  return /^\s*--[ \t]*(\S[^\n]*)/.exec(sql)?.[1]?.trim() ?? ''
+  return /^\s*--[ \t]*(\S[^\n]*)/.exec(bodyOf(sql))?.[1]?.trim() ?? ''
 }
 
 /** The query without its title, in one line, for lists. */
 export function summaryOf(sql: string): string {
-  return sql
+  return bodyOf(sql)
     .replace(/^\s*--[^\n]*\n/, '')
     .replace(/\s+/g, ' ')
     .trim()

@@ -8,6 +8,7 @@ export default {
   openOverview: '打开概览',
 
   query: 'SQL 查询',
+  dialect: 'SQL 方言',
   untitled: '新建查询',
   starterTitle: '最近的运行',
   run: '运行查询',

@@ -9,6 +9,7 @@ import { useMayOperate, useOutsideGroup } from '../../components/group'
 import { notify } from '../../components/Notice'
 import { cutoverPath, useCutover } from '../../cutover/state'
 import { hashOf } from '../../sql/link'
+import { inDialect } from '../../sql/prefix'
 import { ResetCursors } from './ResetCursors'
 import { useText } from './text'
 
@@ -47,7 +48,7 @@ export function MoreMenu({ name, shown, first, last = [], batchRun }: Props) {
   const offersCutover = useCutover(shown?.job_id ?? '', follows).data?.offered
   const reset = { text: t('resetAsk'), icon: RewindIcon, act: () => setResets(true) }
   const risky = batchRun ? [reset, ...last] : last
-  const sqlLink = `/sql${hashOf(runsQuery(name))}`
+  const sqlLink = `/sql${hashOf(inDialect('postgres', runsQuery(name)))}`
   const copyID = async (id: string) => {
     button.current?.focus()
     await copyText(id)
