@@ -56,8 +56,8 @@ func (r *resolver) callType(n *node) Type {
 		return "int8"
 	case f.typ == "first" && len(n.kids) > 0:
 		return n.kids[0].typ
-	case f.typ == "within" && n.over != nil && len(n.over.kids) > 0 && len(n.over.kids[0].kids) > 0:
-		return n.over.kids[0].kids[0].typ
+	case f.typ == "within", n.op == "percentile_cont" && orderedType(n) == "interval":
+		return orderedType(n)
 	case f.typ == "trunc" && len(n.kids) > 1:
 		if n.kids[1].typ == "timestamp" {
 			return "timestamp"
@@ -65,7 +65,7 @@ func (r *resolver) callType(n *node) Type {
 		return "timestamptz"
 	case f.typ == "element" && len(n.kids) > 0:
 		return n.kids[0].typ.element()
-	case f.typ == "within" || f.typ == "trunc" || f.typ == "element":
+	case f.typ == "trunc" || f.typ == "element":
 		return ""
 	case f.typ == "[]" && len(n.kids) > 0:
 		if t := n.kids[0].typ; t != "" && t != unknown {
@@ -197,4 +197,12 @@ func (w *writer) template(n *node, sql string) {
 			w.refuse(n, "the function "+n.op+" needs more arguments")
 		}
 	}
+}
+
+// orderedType returns the type by which the WITHIN GROUP of a call sorts, or "".
+func orderedType(n *node) Type {
+	if n.over == nil || len(n.over.kids) == 0 || len(n.over.kids[0].kids) == 0 {
+		return ""
+	}
+	return n.over.kids[0].kids[0].typ
 }
