@@ -115,6 +115,8 @@ test('an earlier link keeps the dialect of SQLite, which refuses to subtract tim
   await page.getByRole('button', { name: 'PostgreSQL' }).click()
   await page.getByRole('button', { name: 'Run query' }).click()
   await cells(page).getByText('00:00:00').waitFor()
+  await page.goto(`${cluster.url}/sql#q=SELECT+1`)
+  await page.getByRole('button', { name: 'SQLite', pressed: true }).waitFor()
 })
 
 variation('a long result scrolls and says that it was cut off, and a long query can be canceled', async () => {

@@ -41,6 +41,11 @@ export function Workbench({ user }: { user: string }) {
   const [first] = useState(() => linked ?? left.text ?? inDialect('postgres', `-- ${t('starterTitle')}\n${starter}`))
   const [body, setBody] = useState(bodyOf(first))
   const [dialect, setDialect] = useState(first.trim() ? dialectOf(first) : 'postgres')
+  const [followed, setFollowed] = useState(linked) // the last link that has set the dialect
+  if (linked !== followed) {
+    setFollowed(linked)
+    if (linked) setDialect(dialectOf(linked))
+  }
   const text = inDialect(dialect, body)
   const [view, setView] = useState<EditorView>()
   const [pane, setPane] = useState(left.pane ?? 'table')
@@ -64,7 +69,6 @@ export function Workbench({ user }: { user: string }) {
     const other = queryOf(place.hash)
     if (!view || other === undefined) return
     replace(view, bodyOf(other))
-    setDialect(dialectOf(other))
     clear()
   }, [place.hash, view, clear])
 

@@ -4,6 +4,7 @@ import { Empty, Failure } from '../../components/Blank'
 import { useFormat } from '../../i18n/format'
 import { Bones } from '../Bones'
 import { Delivery } from '../Delivery'
+import { CountsNote } from '../report/CountsNote'
 import { RunStrip } from '../runs/RunStrip'
 import { handsOver } from '../hosted'
 import { useText } from '../text'
@@ -97,6 +98,7 @@ function ThisRun({ job }: { job: JobDetails }) {
           </>
         )}
       </dl>
+      <CountsNote job={job} />
     </section>
   )
 }

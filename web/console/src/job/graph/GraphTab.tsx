@@ -11,6 +11,7 @@ import { Choice } from '../../components/Choice'
 import { useFilters } from '../../components/filters'
 import { Bones } from '../Bones'
 import { Metrics } from '../metrics/Metrics'
+import { CountsNote } from '../report/CountsNote'
 import { useText } from '../text'
 import { busiest, manyVertices } from './model'
 import { Verdict } from './Verdict'
@@ -28,6 +29,7 @@ export default function GraphTab({ job }: { job: JobDetails }) {
   return (
     <>
       <Steps job={job} />
+      <CountsNote job={job} />
       <Metrics job={job} />
     </>
   )
