@@ -31,6 +31,7 @@ type CatalogTable struct {
 	Rows    *int64          `json:"estimated_rows,omitempty"` // from the source's statistics
 	Problem *TableProblem   `json:"problem,omitempty"`        // the worst one
 	Columns []CatalogColumn `json:"columns,omitempty"`        // only if this table was asked for
+	Cursors []string        `json:"cursors,omitempty"`        // in a list: the columns of times and numbers that can be the cursor
 }
 
 // TableProblem is a check that a table has not passed.
@@ -158,6 +159,7 @@ func (c *Catalog) addTables(ctx context.Context, source plugin.Source) {
 		}
 		entry := catalogTable(t)
 		entry.Schema = cmp.Or(survey.Schema, t.Path.Schema)
+		entry.Cursors = cursorColumns(t)
 		entry.Rows = survey.Rows
 		entry.Problem = worstProblem(survey, entry.Keyless)
 		c.Tables = append(c.Tables, entry)
@@ -194,6 +196,16 @@ func catalogColumn(t *record.Schema, c record.Column) CatalogColumn {
 		Cursor:     cursorKind(c.Type),
 		Indexed:    beginsKey || slices.ContainsFunc(t.Constraints, beginsIndex),
 	}
+}
+
+// cursorColumns returns CatalogTable.Cursors. Text columns are many, and rarely grow with each change.
+func cursorColumns(t *record.Schema) (names []string) {
+	for _, c := range t.Columns {
+		if jdbcsource.CanBeCursor(c.Type) && c.Type.Kind != record.String {
+			names = append(names, c.Name)
+		}
+	}
+	return names
 }
 
 // cursorKind returns CatalogColumn.Cursor.

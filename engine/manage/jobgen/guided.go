@@ -38,6 +38,8 @@ type Guided struct {
 	SchemaChanges string `json:"schema_changes,omitempty"`
 	// Retries is job.retry.times. Without it, a continuous job is retried without limit, and any other job three times.
 	Retries *int `json:"retries,omitempty"`
+	// RateLimit is the most rows that a reader reads per second, or 0. A job with a limit has one reader, unless its file sets more.
+	RateLimit int `json:"rate_limit,omitempty"`
 	// NewTables also copies the other tables in the schemas of Tables, including later ones, except for Skipped.
 	NewTables bool     `json:"new_tables,omitempty"`
 	Skipped   []string `json:"skipped_tables,omitempty"`
@@ -73,6 +75,9 @@ func (g Guided) env() (env []*conf.Field) {
 	}
 	if g.Retries != nil {
 		env = append(env, conf.Entry(retriesKey, *g.Retries))
+	}
+	if g.RateLimit != 0 {
+		env = append(env, conf.Entry(rateLimitKey, g.RateLimit))
 	}
 	return env
 }
@@ -128,6 +133,9 @@ func (g Guided) database(from, to Endpoint) Database {
 		Format:      g.Format,
 		Env:         g.env(),
 		naming:      naming{pattern: g.TableNames},
+	}
+	if g.RateLimit != 0 {
+		d.Env = append(d.Env, conf.Entry("parallelism", 1)) // the limit applies to each reader
 	}
 	if g.Follow && !d.Replace {
 		d.Env = append(d.Env, conf.Entry("mirror", false)) // it would delete the rows that the source lacks

@@ -25,6 +25,8 @@ func (g Guided) check(from, to Endpoint) error {
 		return errors.New("schema_changes: expected apply, ask or ignore")
 	case g.Retries != nil && *g.Retries < 0:
 		return errors.New("the number of retries cannot be negative")
+	case g.RateLimit < 0:
+		return errors.New("the rate limit cannot be negative")
 	case to.hasFiles() && path.Clean("/"+g.Within) == "/":
 		return errors.New("name a folder in the target")
 	case hasCursors && g.Follow:

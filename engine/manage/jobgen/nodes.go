@@ -14,6 +14,7 @@ const (
 	saveModeKey    = "data_save_mode"
 	maxRejectedKey = "dirty.max-count"
 	retriesKey     = "job.retry.times"
+	rateLimitKey   = "read_limit.rows_per_second"
 )
 
 // valueOf returns the value of an option, or nil.

@@ -176,6 +176,12 @@ func (f *openFile) readEnv() {
 	} else {
 		f.lock("max_rejected")
 	}
+	if limit, isNumber := numberOf(f.env, rateLimitKey); isNumber {
+		f.read(f.env, rateLimitKey)
+		f.choices.RateLimit = limit
+	} else {
+		f.lock("rate_limit")
+	}
 	if retries, isNumber := numberOf(f.env, retriesKey); !isNumber {
 		f.lock("retries")
 	} else if f.read(f.env, retriesKey) != "" {

@@ -133,6 +133,7 @@ func (g Guided) differences(other Guided) []difference {
 		{"delimiter", "the separator", g.Delimiter != other.Delimiter},
 		{"max_rejected", "the limit of rejected rows", g.MaxRejected != other.MaxRejected},
 		{"retries", "the number of retries", !reflect.DeepEqual(g.Retries, other.Retries)},
+		{"rate_limit", "the rate limit", g.RateLimit != other.RateLimit},
 		{"schema_changes", "what happens to schema changes", g.SchemaChanges != other.SchemaChanges},
 	}
 }
