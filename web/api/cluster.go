@@ -22,6 +22,8 @@ type Overview struct {
 	Hours          []Hour           `json:"hours"` // ended runs of the last 24 hours, the oldest first
 	Events         []Event          `json:"events"`
 	AnyJobs        bool             `json:"any_jobs"` // false: no job is saved, and none was ever submitted
+	// Freshness has at most eight saved jobs that are not paused: failed ones, late ones, and then those with the oldest success.
+	Freshness []Freshness `json:"freshness,omitempty"`
 }
 
 // Hour counts the runs that ended within an hour.
@@ -40,6 +42,7 @@ const (
 	IssueJobFailed          IssueKind = "job_failed"
 	IssueNodeOffline        IssueKind = "node_offline"
 	IssueJobStalled         IssueKind = "job_stalled"
+	IssueJobLate            IssueKind = "job_late" // a saved job has missed Count starts, or Detail says why it is late
 	IssueHighLag            IssueKind = "high_lag"
 	IssueJobWaiting         IssueKind = "job_waiting"
 	IssueCheckpointsFailing IssueKind = "checkpoints_failing"
@@ -54,7 +57,7 @@ const (
 )
 
 // IssueKinds are all kinds of issues, the worst first.
-var IssueKinds = []IssueKind{IssueStateFull, IssueKeyMismatch, IssueNodeOffline, IssueNoStandby, IssueJobFailed, IssueJobStalled,
+var IssueKinds = []IssueKind{IssueStateFull, IssueKeyMismatch, IssueNodeOffline, IssueNoStandby, IssueJobFailed, IssueJobLate, IssueJobStalled,
 	IssueCheckpointsFailing, IssueAuditFailing, IssueRowsMissing, IssueRowsRejected, IssueCleanupPending, IssueHighLag,
 	IssueSchemaChanged, IssueJobWaiting}
 
@@ -72,6 +75,8 @@ type Issue struct {
 	SameCause []string  `json:"same_cause,omitempty"` // names of other jobs that failed with the same Detail
 	Vertex    string    `json:"vertex,omitempty"`     // the bottleneck's plugin
 	Busy      float64   `json:"busy_ratio,omitempty"`
+	// ErrorSummary is that of the failed run.
+	ErrorSummary string `json:"error_summary,omitempty"`
 	// Targets are those of a job with rejected rows.
 	Targets []savedjob.JobSystem `json:"targets,omitempty"`
 	// Cleanup is the oldest of the job's Count cleanups that need attention.

@@ -105,7 +105,8 @@ func graphOf(e *entry, rows []state.Pipeline, live *master.Live) Graph {
 		}
 		for _, v := range e.dag.Vertices {
 			if own[v.ID] {
-				out.Vertices = append(out.Vertices, Vertex{VertexID: v.ID, Kind: v.Type, PluginName: v.Plugin(), Tables: append([]string{}, v.TablePaths...), Subtasks: []Subtask{}})
+				out.Vertices = append(out.Vertices, Vertex{VertexID: v.ID, Kind: v.Type, Name: vertexName(v, e.flows), PluginName: v.Plugin(),
+					Tables: append([]string{}, v.TablePaths...), Subtasks: []Subtask{}})
 			}
 		}
 		for i := range out.Vertices {

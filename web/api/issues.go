@@ -31,6 +31,8 @@ type issueFacts struct {
 	removed map[string]time.Time
 	// schemas are the issues of schema changes that wait for approval.
 	schemas []Issue
+	// late are the issues of saved jobs that are late.
+	late []Issue
 	// audit are the targets of audit events that fail.
 	audit []state.AuditFailure
 	// state is the share of the state's limit that is in use.
@@ -74,6 +76,7 @@ func issuesOf(f issueFacts) []Issue {
 	out = append(out, standingIssues(conditions)...)
 	out = append(out, keyIssues(f.key, f.now)...)
 	out = append(out, f.schemas...)
+	out = append(out, f.late...)
 	for _, a := range f.audit {
 		out = append(out, Issue{Kind: IssueAuditFailing, AtMS: a.Since.UnixMilli(), Detail: a.Problem})
 	}
@@ -110,6 +113,7 @@ func runIssues(f issueFacts, byRun map[string]condition.Set) (out []Issue) {
 			issue.Kind = IssueJobFailed
 			issue.AtMS = found[condition.Failed].SinceMS
 			issue.Detail = j.Error
+			issue.ErrorSummary = j.ErrorSummary
 		case j.MissingRows > 0 && newest && j.FinishedMS != nil:
 			issue.Kind = IssueRowsMissing
 			issue.AtMS = *j.FinishedMS

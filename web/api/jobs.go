@@ -65,6 +65,8 @@ type Job struct {
 	WaitingParts advice.Packed `json:"-"`
 	// Error is the first line of the root cause.
 	Error string `json:"error,omitempty" wording:"brief"`
+	// ErrorSummary says in plain words why the run has failed, if that is known. It quotes no error and no row.
+	ErrorSummary string `json:"error_summary,omitempty"`
 }
 
 // JobList is a page of jobs.
@@ -130,6 +132,7 @@ type Pipeline struct {
 type Vertex struct {
 	VertexID           int       `json:"vertex_id"`
 	Kind               string    `json:"kind"` // source, transform or sink
+	Name               string    `json:"name"` // of its connection, or else of its database product or plugin
 	PluginName         string    `json:"plugin_name"`
 	Tables             []string  `json:"tables"`
 	RowsIn             int64     `json:"rows_in"`

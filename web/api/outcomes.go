@@ -45,6 +45,7 @@ func (a *API) addOutcomes(ctx context.Context, jobs ...*Job) error {
 				j.RejectedRows = e.job.RejectedRows
 				j.NotKeptRows = e.job.NotKeptRows
 				j.Error = e.job.Error
+				j.ErrorSummary = e.job.ErrorSummary
 				j.CutOver = e.job.CutOver
 			}
 		}
@@ -97,6 +98,9 @@ func (a *API) readOutcomes(ctx context.Context, ids []string) (map[string]*entry
 		}
 		e := old.forRow(row).numbered(old.job.RunNo, old.job.SubmittedBy)
 		if e.job.Error, err = a.b.Jobs().Cause(ctx, row.ID, row.RunNo, row.Error); err != nil {
+			return nil, err
+		}
+		if e.job.ErrorSummary, err = a.errorSummaryOf(ctx, e); err != nil {
 			return nil, err
 		}
 		if e.job.CutOver, err = a.b.Jobs().IsCutOver(ctx, row); err != nil {

@@ -26,13 +26,13 @@ func (a *API) overview(c *Call) error {
 		return err
 	}
 	out.Nodes, out.AlertsFiring = nodes, len(firing)
-	if !out.AnyJobs {
-		saved, err := savedjob.List(db.Stale(c.ctx()), a.b.Jobs(), now)
-		if err != nil {
-			return err
-		}
-		out.AnyJobs = len(saved) > 0
+	saved, err := savedjob.List(db.Stale(c.ctx()), a.b.Jobs(), now)
+	if err != nil {
+		return err
 	}
+	out.AnyJobs = out.AnyJobs || len(saved) > 0
+	freshness, late := freshnessOf(summarize(summaryFacts{saved: saved, runs: jobs}), firing)
+	out.Freshness = freshness
 	failing, err := a.failing.get(c.ctx())
 	if err != nil {
 		return err
@@ -61,7 +61,7 @@ func (a *API) overview(c *Call) error {
 		return err
 	}
 	issues := issuesOf(issueFacts{key: facts.Key, audit: audit, cleanups: cleanups, schemas: schemas, rejected: kept, removed: removed,
-		now: out.AtMS, jobs: jobs, nodes: nodes, spare: spare(facts), failing: failing, state: stateUse(nodes)})
+		now: out.AtMS, jobs: jobs, nodes: nodes, spare: spare(facts), failing: failing, late: late, state: stateUse(nodes)})
 	nameTargets(issues, jobs)
 	out.IssueCount = len(issues)
 	out.Issues = issues[:min(len(issues), 5)]

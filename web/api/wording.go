@@ -24,7 +24,7 @@ var messageFields = map[string]bool{
 	"cause": true, "detail": true, "error": true, "failure": true, "failure_reason": true, "help": true, "message": true,
 	"no_resync": true, "note": true, "notes": true, "obstacle": true, "old_problem": true, "problem": true, "reason": true,
 	"reasons": true, "remedy": true, "root_cause": true, "unrepairable": true, "waiting": true, "warnings": true,
-	"delivery_reason": true,
+	"delivery_reason": true, "error_summary": true,
 }
 
 // verbatim are the types whose fields of these names stay as they are: the lines of logs, and the notes that users write.
