@@ -38,7 +38,7 @@ async function fail(page: Page, name: string) {
   await visit(page, `/saved/${name}`)
   await click(page, 'Run now')
   await status(page, 'Failed')
-  await page.getByRole('tab', { name: 'Problems' }).click()
+  await page.getByRole('tab', { name: 'Problems', selected: true }).waitFor()
   return new URL(page.url()).pathname.replace('/console', '')
 }
 
@@ -71,8 +71,15 @@ test('a failed run names its row to operators, and its remedy copies the other r
   await heading(viewer, 'A row violates a constraint of the target')
   expect(await answerTo(viewer)).not.toMatch(/7654321|-4711|bob@/)
   expect(await viewer.getByRole('tabpanel').innerText()).not.toMatch(/Job file|Allow 100/)
+  for (const path of ['/jobs', '/']) {
+    await visit(viewer, path)
+    await viewer.getByText('A row violates a constraint of the target').first().waitFor()
+    expect(await viewer.locator('main').innerText()).not.toMatch(/7654321|-4711|bob@|failed: Sink/)
+  }
+  await viewer.getByRole('table', { name: 'Freshness' }).getByRole('row').nth(1).getByText('Failed').waitFor()
 
   await click(page, 'Allow 100 rejected rows…')
+  await page.getByText('A run may reject up to 100 rows instead of 0.').waitFor()
   await click(page, 'Save job')
   await page.getByRole('tab', { name: 'Problems' }).click()
   await page.getByText('Version 2 was saved after this run began').waitFor()

@@ -6,7 +6,7 @@ import { expect, inject, onTestFinished, test } from 'vitest'
 import { settled, useBrowser, variation, visit } from './browser'
 import { fits, isAccessible, readsWell } from './checks'
 import { addConnection, type Database, seikan, uniqueName, usePostgres } from './postgres'
-import { beginJob, chooseTarget, editJob, next, openStep, reviewChanges, start } from './wizard'
+import { beginJob, chooseTarget, editJob, next, openStep, reviewChanges, selectAllTables, start } from './wizard'
 
 const open = useBrowser()
 
@@ -79,10 +79,10 @@ test('an incremental job copies one table again, and picks up a new one', async 
 
   source.psql(`UPDATE orders SET v = 'x' WHERE id = 1; UPDATE items SET v = 'x' WHERE id = 1; INSERT INTO items VALUES (3, 'c');
     ${table('later')} CREATE SCHEMA other; ${table('other.elsewhere')}`)
-  await menu('Reset cursors…')
-  await field('Copy again').selectOption('orders')
+  await menu('Copy a table again…')
+  await field('Table').selectOption('orders')
   await check()
-  await click('Reset cursor')
+  await click('Copy on the next run')
   await click('Run now')
   await arrives(target, 'orders', 'xb')
   await arrives(target, 'items', 'abc')
@@ -92,6 +92,64 @@ test('an incremental job copies one table again, and picks up a new one', async 
   await editJob(page, `${source.name}-to-${target.name}`)
   const chosen = await Promise.all(['public.later', 'public.wages', 'other.elsewhere'].map(name => box(name).isChecked()))
   expect(chosen).toEqual([true, false, false])
+  expect(errors).toEqual([])
+})
+
+test('one cursor column for many tables and a rate limit apply to runs, and survive Edit job', async () => {
+  const dated = (name: string) => `${table(name)} ALTER TABLE ${name} ADD updated int; UPDATE ${name} SET updated = id;`
+  const source = addConnection('shop', `CREATE SCHEMA erp; ${['customers', 'erp.items', 'orders'].map(dated).join('')} ${table('"v1.notes"')}`)
+  const target = addConnection('store')
+  const name = `${source.name}-to-${target.name}`
+  const { page, errors } = await open()
+  const { click, status, field, box, menu, save, check } = userOf(page)
+  await beginJob(page, source.name)
+  await selectAllTables(page)
+  expect(await page.locator('.source-table').allInnerTexts()).toEqual(['erp.items', 'public."v1.notes"', 'public.customers', 'public.orders'])
+  await click('Set a cursor for selected tables…')
+  await page.getByText('stays as it is: "v1.notes"').waitFor()
+  await check()
+  await click('Set for 3 tables')
+  await field('Search tables').fill('orders')
+  await click('public.orders')
+  await field('Target of public.orders').fill('sales')
+  expect(await field('Search tables').inputValue()).toBe('orders')
+  await box('Pick up new tables').check()
+  await page.getByText('orders has its own target name').waitFor()
+  await box('Pick up new tables').uncheck()
+  await next(page)
+  await chooseTarget(page, target.name, 'public')
+  expect(await page.getByLabel(/^Target.*v1\.notes/).inputValue()).toBe('v1.notes')
+  await next(page)
+  await field('Rows per second').fill('50')
+  await next(page)
+  await page.getByText('At most 50 rows per second').waitFor()
+  await start(page)
+  removeLater(name)
+  await status('Finished')
+  await page.getByRole('tab', { name: 'Graph' }).click()
+  await expect.poll(() => page.locator('.v-name').allInnerTexts()).toEqual([source.name, target.name])
+
+  source.psql(`DROP TABLE "v1.notes"; UPDATE orders SET v = 'x' WHERE id = 1; INSERT INTO orders VALUES (3, 'c', 3)`)
+  await editJob(page, name)
+  await page.getByRole('row', { name: 'v1.notes' }).getByText('Not found in the source').waitFor()
+  expect(await field('Cursor column').inputValue()).toBe('updated')
+  await box('"v1.notes"').uncheck()
+  await openStep(page, 'Trigger')
+  expect(await field('Rows per second').inputValue()).toBe('50')
+  await save()
+  await click('Run now')
+  await arrives(target, 'sales', 'abc')
+  await page.getByText('Run 2').first().waitFor()
+  await status('Finished')
+
+  // At this rate, the rows take longer than the test may.
+  source.psql("INSERT INTO orders SELECT i, '', i FROM generate_series(4, 50000) i")
+  await click('Run now')
+  await page.getByText(/^[1-9]\d\s*rows\/s$/).first().waitFor()
+  await menu('Cancel run…')
+  await click('Cancel run')
+  await status('Canceled')
+  expect(Number(target.psql('SELECT count(*) FROM sales'))).toBeLessThan(50000)
   expect(errors).toEqual([])
 })
 

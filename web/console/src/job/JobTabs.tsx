@@ -1,8 +1,8 @@
 import './job.css'
 
 import { CalendarClockIcon, ClockIcon } from 'lucide-react'
-import { type ComponentType, lazy, type ReactNode, Suspense, useState } from 'react'
-import { Link, Navigate, useLocation } from 'react-router'
+import { type ComponentType, lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react'
+import { Link, Navigate, useLocation, useNavigate } from 'react-router'
 
 import type { JobDetails } from '../api/client'
 import { useGet } from '../api/queries'
@@ -39,6 +39,7 @@ export function JobTabs({ job, savedAs }: Props) {
   const initial = useFirstTab(job)
   const badges = useBadges(job)
   useSectionInView()
+  useProblemsOnFailure(job?.state, (hash.slice(1) || initial) === 'report')
   const moved = movedTo(search, hash)
   if (moved) return <Navigate to={moved} replace />
   if (!initial) return <Bones lines={5} />
@@ -64,6 +65,17 @@ function useFirstTab(job: JobDetails | undefined): TabID | undefined {
   const waits = needsGraph && graph.isFetching && graph.failureCount === 0
   if (!chosen && !waits) choose(firstTab(job?.state, !!graph.data?.bottleneck, search))
   return chosen
+}
+
+/** Opens Problems when a run fails while its report is shown. */
+function useProblemsOnFailure(state: JobDetails['state'] | undefined, showsReport: boolean) {
+  const navigate = useNavigate()
+  const previous = useRef(state)
+  useEffect(() => {
+    const hasJustFailed = state === 'failed' && previous.current !== state
+    previous.current = state
+    if (hasJustFailed && showsReport) void navigate({ hash: 'problems' }, { replace: true })
+  }, [state, showsReport, navigate])
 }
 
 function useBadges(job: JobDetails | undefined): Partial<Record<TabID, ReactNode>> {

@@ -1,5 +1,6 @@
 import type { Job } from '../api/client'
 import { useFormat } from '../i18n/format'
+import { failureOf } from './failure'
 import { highLag } from './progress'
 import { useText } from './text'
 
@@ -22,7 +23,7 @@ export function Progress({ job }: { job: Job }) {
     case 'failed':
       return (
         <span className="failed" title={job.error}>
-          {job.error}
+          {failureOf(job) || job.error}
         </span>
       )
     case 'savepoint':

@@ -1,4 +1,5 @@
 import type { JobSummary } from '../api/client'
+import { failureOf } from './failure'
 
 /** Identifies a row. Jobs without a name of their own share one, and differ in their run. */
 export const idOf = (job: JobSummary) => (job.saved ? job.name : `${job.name} ${job.runs.at(-1)?.job_id}`)
@@ -17,7 +18,7 @@ export type Remark =
 /** What needs attention in a job, the worst first. */
 export function remarksOf({ saved, last, open_rejected_rows, schema_changes, schema_job_id }: JobSummary): Remark[] {
   const remarks: Remark[] = []
-  const failure = saved?.problem || (last?.state === 'failed' && last.error)
+  const failure = saved?.problem || (last?.state === 'failed' && (failureOf(last) || last.error))
   if (failure) remarks.push({ kind: 'failure', text: failure })
   if (!last) return remarks
   if (last.waiting) remarks.push({ kind: 'wait', text: last.waiting })

@@ -16,6 +16,7 @@ import { SaveTrigger } from './EditTrigger'
 import { Problems, useProblems } from './Findings'
 import { FileButton, NextButton, Steps } from './Frame'
 import { useLeaveGuard } from './leaving'
+import { RateField } from './RateField'
 import { SourceStep } from './SourceStep'
 import { useStatus } from './status'
 import { allSteps, stepLink, useStep } from './steps'
@@ -106,6 +107,7 @@ export function EditJob(props: Props) {
   const layouts = { source: undefined, tables: 'shaping', target: undefined, trigger: undefined, review: 'planning' } as const
   const notContinuous = saved.job_mode === 'STREAMING' ? undefined : t('notStreaming')
   const setRetries = locked.includes('retries') ? undefined : (retries?: number) => change({ retries })
+  const rate = <RateField job={job} change={change} locked={locked.includes('rate_limit')} />
   const backToTables = () => void navigate(stepLink('tables'))
   return (
     <Flow layout={layouts[step]} header={header}>
@@ -114,7 +116,7 @@ export function EditJob(props: Props) {
       {step === 'tables' && <TablesStep job={job} change={change} reopened={reopened} base={base} />}
       {step === 'target' && <TargetStep job={job} change={change} source={source} drafted={drafted} locked={locked} />}
       {step === 'trigger' && (
-        <TriggerStep {...{ trigger, notContinuous, setRetries }} change={setTrigger} retries={job.retries} savedAs={name}>
+        <TriggerStep {...{ trigger, notContinuous, setRetries, rate }} change={setTrigger} retries={job.retries} savedAs={name}>
           <TriggerChecks job={job} drafted={drafted} />
         </TriggerStep>
       )}

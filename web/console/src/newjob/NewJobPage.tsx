@@ -11,6 +11,7 @@ import { useDrafted } from './draft'
 import { FileDrawer } from './FileDrawer'
 import { FileButton, ForOperators, NextButton, Steps } from './Frame'
 import { useLeaveGuard } from './leaving'
+import { RateField } from './RateField'
 import { ReviewStep } from './ReviewStep'
 import { SourceStep } from './SourceStep'
 import { useStatus } from './status'
@@ -146,6 +147,7 @@ function NewJob() {
           notContinuous={source?.follows ? undefined : t('cannotFollow', { source: job.source })}
           retries={job.retries}
           setRetries={retries => change({ retries })}
+          rate={<RateField job={job} change={change} />}
         >
           <TriggerChecks job={job} drafted={drafted} />
         </TriggerStep>

@@ -50,6 +50,7 @@ export function Summary({ job, trigger, source, place }: Props) {
         {!trigger && t('once')}
         {trigger && (isTimed ? <TriggerText {...trigger} /> : t(`about_${kind}`))}
         {job.retries !== undefined && <Line>{t('retryCount', { count: job.retries })}</Line>}
+        {!!job.rate_limit && <Line>{t('rateOf', { count: job.rate_limit })}</Line>}
         {limit > 0 && <Line>{t('limitOf', { time: format.duration(limit * 60_000) })}</Line>}
       </Entry>
       <Alerts job={{ name: job.name, trigger: kind, streaming: !!job.follow }} />

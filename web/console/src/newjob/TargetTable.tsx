@@ -6,7 +6,7 @@ import { Status } from '../components/Status'
 import { useFormat } from '../i18n/format'
 import { Bones } from '../job/Bones'
 import type { Drafted } from './draft'
-import { asChosen, askedTargets, rowsOf, type TargetRow } from './targets'
+import { asChosen, askedTargets, rowsOf, splitTarget, type TargetRow } from './targets'
 import { useText } from './text'
 
 interface Props {
@@ -56,7 +56,7 @@ export function TargetTable({ job, change, drafted, renames }: Props) {
               <td className="target-arrow faint" aria-hidden>
                 →
               </td>
-              <td translate="no">{renames && job.tables.includes(row.table) ? <Rename row={row} rename={rename} /> : row.name}</td>
+              <td translate="no">{renames && job.tables.includes(row.table) ? <Rename job={job} row={row} rename={rename} /> : row.name}</td>
               <State row={row} />
             </tr>
           ))}
@@ -72,9 +72,9 @@ export function TargetTable({ job, change, drafted, renames }: Props) {
 }
 
 /** The name applies when the field is left, because each new name is checked in the target. */
-function Rename({ row, rename }: { row: TargetRow; rename: (table: string, target: string) => void }) {
+function Rename({ job, row, rename }: { job: Guided; row: TargetRow; rename: (table: string, target: string) => void }) {
   const t = useText()
-  const [, prefix = '', name = ''] = /^(.*[./])?(.+)$/s.exec(row.name) ?? []
+  const [prefix, name] = splitTarget(job, row)
   const [typed, setTyped] = useState<{ over: string; text: string }>()
   if (typed && typed.over !== name) setTyped(undefined)
   const text = typed?.text ?? name

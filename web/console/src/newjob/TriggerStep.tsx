@@ -20,10 +20,12 @@ interface Props extends ComponentProps<typeof FailureFields> {
   savedAs?: string
   /** The TriggerChecks of a job that has choices. */
   children?: ReactNode
+  /** The RateField of such a job. */
+  rate?: ReactNode
 }
 
 /** When the job runs, and what happens if a run fails or takes too long. */
-export function TriggerStep({ notContinuous, savedAs, children, ...fields }: Props) {
+export function TriggerStep({ notContinuous, savedAs, children, rate, ...fields }: Props) {
   const t = useText()
   const { trigger, change } = fields
   const options = triggerKinds.map(kind => {
@@ -36,6 +38,7 @@ export function TriggerStep({ notContinuous, savedAs, children, ...fields }: Pro
       <TriggerDetails value={trigger} change={change} name={savedAs} />
       {children}
       <FailureFields {...fields} />
+      {rate}
     </FlowBody>
   )
 }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 
 import type { Guided, Readiness, TargetState } from '../api/client'
 import { countChanges } from './changes'
-import { asChosen, askedTargets, existingRows, isReady, rowsOf } from './targets'
+import { asChosen, askedTargets, existingRows, isReady, rowsOf, splitTarget } from './targets'
 
 const job: Guided = { name: 'copy', source: 'crm', target: 'dw', tables: ['crm.public.a', 'crm.public.b'] }
 const target = (source: string, name: string, more?: Partial<TargetState>) => ({ table: source, source, name, connection: 'dw', ...more })
@@ -45,4 +45,9 @@ test('existing rows have no total unless all targets have an estimate', () => {
 test('an error of a target blocks a planned job, and a warning does not', () => {
   expect(isReady({ ...planned(), findings: [{ message: 'no column' }] }, 'dst')).toBe(false)
   expect(isReady({ ...planned(), findings: [{ message: 'not checked', warning: true }] }, 'dst')).toBe(true)
+})
+
+test('a dot inside the name of a table does not end its schema', () => {
+  for (const name of ['dw.v1.orders', 'dw."v1.orders"']) expect(splitTarget(job, target('public."v1.orders"', name))).toEqual(['dw.', 'v1.orders'])
+  expect(splitTarget(job, target('erp.orders', 'dw.erp_orders'))).toEqual(['dw.', 'erp_orders'])
 })

@@ -299,4 +299,10 @@ export default {
   targetOptions_other: '{{count}} options of the target',
   pluginOptions_one: '1 option of {{plugin}}',
   pluginOptions_other: '{{count}} options of {{plugin}}',
+  rateLimit: 'Rate limit',
+  rowsPerSecond: 'Rows per second',
+  rateHint: 'For each reader. A limited job has one, unless its file sets parallelism',
+  rateInFile: 'Set read_limit.rows_per_second in the job file',
+  rateOf_one: 'At most {{count}} row per second',
+  rateOf_other: 'At most {{count}} rows per second',
 } as const

@@ -63,10 +63,24 @@ export function asChosen(targets: readonly TargetState[], job: Guided): TargetSt
 export function askedTargets(job: Guided, earlier: readonly TargetState[] = []): TargetState[] {
   const sources = new Map(asChosen(earlier, job).map(target => [target.table, target.source]))
   return job.tables.map(table => {
-    const byPattern = (job.table_names || '${table_name}').split('${table_name}').join(table.split('.').at(-1))
-    const name = job.columns?.[table]?.target || byPattern
+    const name = askedName(job, table)
     return { table, source: sources.get(table) ?? table, name: job.within ? `${job.within}.${name}` : name }
   })
+}
+
+/** The name that the choices give to a table's target, without its schema or folder. A name with a dot is in quotes in a path. */
+function askedName(job: Guided, table: string): string {
+  const bare = /(?:^|\.)"((?:[^"]|"")*)"$/.exec(table)?.[1]?.replaceAll('""', '"') ?? table.split('.').at(-1)
+  return job.columns?.[table]?.target || (job.table_names || '${table_name}').split('${table_name}').join(bare)
+}
+
+/** Splits a target into its schema or folder, and its own name, which may contain dots. */
+export function splitTarget(job: Guided, { table, name }: TargetState): [prefix: string, own: string] {
+  const asked = askedName(job, table)
+  const written = [asked, `"${asked.replaceAll('"', '""')}"`].find(form => name === form || name.endsWith(`.${form}`) || name.endsWith(`/${form}`))
+  if (written) return [name.slice(0, -written.length), asked]
+  const [, prefix = '', own = ''] = /^(.*[./])?(.+)$/s.exec(name) ?? []
+  return [prefix, own]
 }
 
 /** Whether the choices give two tables the same target. */

@@ -273,4 +273,9 @@ export default {
   sourceOptions_other: '源端的 {{count}} 个选项',
   targetOptions_other: '目标端的 {{count}} 个选项',
   pluginOptions_other: '{{plugin}} 的 {{count}} 个选项',
+  rateLimit: '限速',
+  rowsPerSecond: '每秒行数',
+  rateHint: '按每个读取任务计。除非作业文件另设并行度，限速的作业只有一个读取任务',
+  rateInFile: '请在作业文件中设置 read_limit.rows_per_second',
+  rateOf_other: '每秒最多 {{count}} 行',
 } satisfies Chinese<typeof en>

@@ -6,7 +6,9 @@ import type { Issue, Node } from '../api/client'
 import { Status } from '../components/Status'
 import { Time } from '../components/Time'
 import { type Formats, useFormat } from '../i18n/format'
+import { failureOf } from '../jobs/failure'
 import { namesOf } from '../nodes/slots'
+import { savedPath } from '../saved/saved'
 import { useText } from './text'
 
 const Cleanups = lazy(() => import('./Cleanups'))
@@ -107,10 +109,12 @@ function IssueRow({ issue, name, now }: { issue: Issue; name: string; now: numbe
 }
 
 /** Where the next step is, and its name. Cleanups have a dialog instead of a page, because their job may be deleted. */
-function step({ kind, job_id: job, node }: Issue) {
+function step({ kind, job_id: job, job_name: name = '', node }: Issue) {
   switch (kind) {
     case 'job_failed':
       return [`/jobs/${job}#problems`, 'viewError'] as const
+    case 'job_late':
+      return [savedPath(name), 'viewJob'] as const
     case 'node_offline':
       return [`/nodes/${node}`, 'viewNode'] as const
     case 'job_stalled':
@@ -140,7 +144,9 @@ function sentence(issue: Issue, now: number, t: ReturnType<typeof useText>, form
   const time = format.duration(Math.max(0, now - at))
   switch (kind) {
     case 'job_failed':
-      return detail || t('failedUnknown')
+      return failureOf(issue) || detail || t('failedUnknown')
+    case 'job_late':
+      return count ? t('startsSkipped', { count }) : t('lateBecause', { detail })
     case 'node_offline':
       return count ? t('moved', { time, count }) : t('offline', { time })
     case 'high_lag':

@@ -11,6 +11,7 @@ import { EventText } from '../events/EventText'
 import { useFormat } from '../i18n/format'
 import { Page } from '../shell/Page'
 import { Busiest } from './Busiest'
+import { Freshness } from './Freshness'
 import { Issues } from './Issues'
 import { MiniNodes } from './MiniNodes'
 import { RecentRuns } from './RecentRuns'
@@ -40,8 +41,8 @@ function Summary({ of }: { of: Overview }) {
       <div className="head">
         <div>
           <h1>
-            {t('headline', {
-              running: running ? t('jobsRunning', { count: running }) : t('noneRunning'),
+            {t(of.issue_count ? 'headlineIssues' : 'headline', {
+              running: running || of.issue_count ? t('jobsRunning', { count: running }) : t('noneRunning'),
               issues: of.issue_count ? t('issues', { count: of.issue_count }) : t('noIssues'),
             })}
           </h1>
@@ -51,8 +52,9 @@ function Summary({ of }: { of: Overview }) {
       <Issues issues={of.issues} more={of.more_issues ?? []} all={of.issue_count} nodes={of.nodes} now={of.at_ms} />
       <div className="cols">
         <div className="stack">
+          {of.freshness && <Freshness jobs={of.freshness} />}
+          {of.busiest.length > 0 && <Busiest jobs={of.busiest} />}
           <Throughput read={of.source_rows_per_s} written={of.sink_rows_per_s} />
-          <Busiest jobs={of.busiest} />
         </div>
         <div className="stack">
           <MiniNodes nodes={of.nodes} now={of.at_ms} />
@@ -62,6 +64,11 @@ function Summary({ of }: { of: Overview }) {
       </div>
     </>
   )
+}
+
+/** The issues explain a failure in plain words, and the Events page has its error. */
+function withoutError(event: Overview['events'][number]) {
+  return event.event_type === 'job_failed' ? { ...event, message: '' } : event
 }
 
 function Events({ events }: { events: Overview['events'] }) {
@@ -82,7 +89,7 @@ function Events({ events }: { events: Overview['events'] }) {
               {format.clock(event.at_ms)}
             </time>
             <span>
-              <EventText event={event} />
+              <EventText event={withoutError(event)} />
             </span>
           </li>
         ))}

@@ -38,7 +38,7 @@ export function Throughput({ read, written }: { read: number; written: number })
       {data ? (
         <Chart
           label={t('chart')}
-          height={196}
+          height={132}
           times={Array.from({ length: steps }, (_, i) => data.from_ms + i * data.step_ms)}
           lines={[
             { name: t('read'), values: data.values.source_rows_per_s ?? [] },
@@ -51,7 +51,7 @@ export function Throughput({ read, written }: { read: number; written: number })
       ) : error ? (
         <Failure title={t('chartFailed')} error={error} retry={() => void refetch()} />
       ) : (
-        <span className="bone block" style={{ height: 196 }} />
+        <span className="bone block" style={{ height: 132 }} />
       )}
     </section>
   )

@@ -76,7 +76,6 @@ export default {
   rowsPerS: '条/秒',
   lagHead: '延迟',
   slots: 'Slot',
-  idle: '无作业运行',
 
   nodes: '节点',
   slotsUsed: '已用 {{used}} / {{all}} 个 Slot',
@@ -122,4 +121,15 @@ export default {
   dismiss: '忽略清理项',
   keepCleanup: '保留清理项',
   close: '关闭',
+  headlineIssues: '{{issues}}，{{running}}',
+  job_late: '逾期',
+  startsSkipped_other: '上一次运行尚未结束，已跳过 {{count}} 次启动。',
+  lateBecause: '作业已逾期：{{detail}}',
+  freshness: '数据时效',
+  status: '状态',
+  lastSuccess: '最近成功',
+  nextStart: '下次运行',
+  notRun: '尚未运行',
+  ago: '{{time}}前',
+  lagOf: '延迟 {{time}}',
 } satisfies Chinese<typeof en>

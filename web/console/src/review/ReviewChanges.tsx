@@ -116,6 +116,7 @@ function Reviewed({ proposal, trial, planning, replan, apply, setApply, back }: 
         )}
         <Overtaken trial={trial} version={proposal.version} />
         <PlanColumns side={side}>
+          {proposal.effect && <p className="strong">{proposal.effect}</p>}
           {result ? <Warnings trial={trial} /> : <Problems trial={trial} />}
           {result && !plan && <p className="dim">{t(request.apply === 'start_over' ? 'allTablesAgain' : 'noPosition')}</p>}
           {plan?.compared && <PlanTable tables={plan.tables} streaming={hasPosition(job) || !!trial.check?.streaming} />}

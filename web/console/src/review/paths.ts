@@ -10,6 +10,8 @@ export interface Proposal {
   settings?: Partial<SavedRequest>
   /** The earlier version whose file this is. Its secrets are restored with it. */
   restores?: number
+  /** What the change does, if a button has made it for the user. */
+  effect?: string
   /** The file is refused if a run would fail at a target. */
   requireReady?: boolean
   /** Called once the file is saved. */

@@ -100,7 +100,7 @@ export function SavedActions({ job, shown }: { job: SavedDetails; shown?: JobDet
       <Suspense>{dialog === 'duplicate' && <DuplicateJob original={job.name} close={close} />}</Suspense>
       {dialog === 'startOver' && <StartOver name={job.name} cutOver={cutOver} close={close} />}
       {dialog === 'remove' && <RemoveJob job={job} close={close} />}
-      {shown && <ActionDialog job={shown} asked={asked} close={() => ask(undefined)} />}
+      {shown && <ActionDialog job={shown} asked={asked} close={() => ask(undefined)} isSaved />}
     </div>
   )
 }

@@ -26,14 +26,17 @@ interface Props {
   close: () => void
   /** Called after the action. */
   acted?: () => void
+  /** The job is saved, so canceling ends only this run. */
+  isSaved?: boolean
 }
 
 /** Says what an action does to a job, and does it. */
-export function ActionDialog({ job, asked, close, acted }: Props) {
+export function ActionDialog({ job, asked, close, acted, isSaved }: Props) {
   const t = useText()
   const { effect, error, act, busy, reset } = useAction(job, asked)
   const action = asked?.action ?? 'cancel'
   const stops = action === 'cancel' || action === 'savepoint'
+  const wording = action === 'cancel' && isSaved ? 'cancelRun' : action
   const why = useId()
   const end = () => {
     reset()
@@ -44,7 +47,9 @@ export function ActionDialog({ job, asked, close, acted }: Props) {
     acted?.()
     end()
   }
-  const title = asked?.checkpoint ? t('restoreFromTitle', { job: job.job_name, id: String(asked.checkpoint) }) : t(`${action}Title`, { job: job.job_name })
+  const title = asked?.checkpoint
+    ? t('restoreFromTitle', { job: job.job_name, id: String(asked.checkpoint) })
+    : t(`${wording}Title`, { job: job.job_name })
   return (
     <Dialog
       title={title}
@@ -56,7 +61,7 @@ export function ActionDialog({ job, asked, close, acted }: Props) {
             {t(effect?.allowed === false ? 'close' : stops || runs(job) ? 'keepRunning' : 'notNow')}
           </button>
           <button className={action === 'cancel' || destroys(effect?.lines ?? []) ? 'btn destroy' : 'btn primary'} disabled={!effect?.allowed || busy} onClick={() => void go()}>
-            {t(busy && runs(job) && action === 'restore' ? 'stopping' : `${action}Do`)}
+            {t(busy && runs(job) && action === 'restore' ? 'stopping' : `${wording}Do`)}
           </button>
         </>
       }

@@ -1,5 +1,5 @@
 import { Menu } from '@mantine/core'
-import { ArrowRightLeftIcon, CopyIcon, EllipsisIcon, type LucideIcon, RewindIcon, TerminalIcon } from 'lucide-react'
+import { ArrowRightLeftIcon, CopyIcon, EllipsisIcon, type LucideIcon, RewindIcon, RotateCcwIcon, TerminalIcon } from 'lucide-react'
 import { useRef, useState } from 'react'
 import { Link } from 'react-router'
 
@@ -10,7 +10,7 @@ import { notify } from '../../components/Notice'
 import { cutoverPath, useCutover } from '../../cutover/state'
 import { hashOf } from '../../sql/link'
 import { inDialect } from '../../sql/prefix'
-import { ResetCursors } from './ResetCursors'
+import { ResetCursors, ResetOneCursor } from './ResetCursors'
 import { useText } from './text'
 
 /** An action of operators, or false in place of one that does not apply. */
@@ -43,12 +43,13 @@ export function MoreMenu({ name, shown, first, last = [], batchRun }: Props) {
   const may = useMayOperate()
   const outside = useOutsideGroup()
   const button = useRef<HTMLButtonElement>(null)
-  const [resets, setResets] = useState(false)
+  const [resets, setResets] = useState<'all' | 'one'>()
   const follows = shown?.job_mode === 'STREAMING' && shown.finished_ms === null
   const offersCutover = useCutover(shown?.job_id ?? '', follows).data?.offered
-  const reset = { text: t('resetAsk'), icon: RewindIcon, act: () => setResets(true) }
-  const risky = batchRun ? [reset, ...last] : last
   const sqlLink = `/sql${hashOf(inDialect('postgres', runsQuery(name)))}`
+  const reset = { text: t('resetAsk'), icon: RewindIcon, act: () => setResets('all') }
+  const resetOne = { text: t('resetOneAsk'), icon: RotateCcwIcon, act: () => setResets('one') }
+  const risky = batchRun ? [resetOne, reset, ...last] : last
   const copyID = async (id: string) => {
     button.current?.focus()
     await copyText(id)
@@ -94,7 +95,8 @@ export function MoreMenu({ name, shown, first, last = [], batchRun }: Props) {
           {!may && <Menu.Label>{outside ?? t('needsRole')}</Menu.Label>}
         </Menu.Dropdown>
       </Menu>
-      {resets && batchRun && <ResetCursors name={name} run={batchRun} close={() => setResets(false)} />}
+      {resets === 'all' && batchRun && <ResetCursors name={name} run={batchRun} close={() => setResets(undefined)} />}
+      {resets === 'one' && batchRun && <ResetOneCursor name={name} run={batchRun} close={() => setResets(undefined)} />}
     </>
   )
 }

@@ -1,6 +1,7 @@
 import { Link } from 'react-router'
 
 import type { Diagnosis, Exception, JobDetails, Run } from '../../api/client'
+import { failureOf } from '../../jobs/failure'
 import { placeOf } from '../rejected/wording'
 import { useText } from '../text'
 import { At, Cause } from './Cause'
@@ -17,32 +18,20 @@ interface Props {
 
 type Translate = ReturnType<typeof useText>
 
-function headlineOf(t: Translate, { job, exception, diagnosis: { action, side, summary, table, column, row } }: Props): string {
-  const isOneRow = action === 'allow_rejected' && job.rejected_rows <= 1 && !!(table ?? column ?? row)
-  if (isOneRow && exception.error_code?.startsWith('SQLSTATE 23')) return t('rowViolates')
-  const knownSide = side === 'source' || side === 'transform' || side === 'sink' ? side : undefined
-  if (isOneRow && knownSide) return t(`rowFailed_${knownSide}`)
-  const connects = side === 'source' || side === 'sink'
-  if (action === 'edit_connection' && connects) return t(`notConnected_${side}`)
-  if (summary) return summary.charAt(0).toUpperCase() + summary.slice(1)
-  return knownSide ? t(`failed_${knownSide}`) : t('runFailed')
-}
-
 function retriesOf(t: Translate, job: JobDetails): string {
   if (job.permanent) return t('notRetried')
   return job.restart_count > 0 ? t('gaveUp', { count: job.restart_count }) : t('notConfigured')
 }
 
 /** Why a run has failed: one sentence, the row, the remedy, and then the error itself. */
-export function Reason(props: Props) {
+export function Reason({ job, exception, diagnosis, showsFile, solvedBy }: Props) {
   const t = useText()
-  const { job, exception, diagnosis, showsFile, solvedBy } = props
   const { table, row, column, value } = diagnosis
   // Before a run is planned, the place is a line of the job file.
   const place = showsFile || exception.vertex ? exception.place : undefined
   return (
     <article className="cause-page">
-      <h2>{headlineOf(t, props)}</h2>
+      <h2>{failureOf(job) || t('runFailed')}</h2>
       {(table ?? row ?? column) && (
         <dl className="cause-place cause-row">
           {table && <At name={t('table')}>{placeOf({ table })}</At>}

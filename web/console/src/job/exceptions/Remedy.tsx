@@ -85,7 +85,8 @@ function AllowRejected({ job, saved }: { job: JobDetails; saved?: SavedDetails }
   const limit = Math.max(firstLimit, 10 * (choices.max_rejected ?? 0))
   const review = async (changed: Guided) => {
     const { text, format } = await draftOf(changed, fileOf(saved))
-    await navigate(propose({ name: saved.name, version: saved.version, file: { text, format }, requireReady: true }))
+    const effect = t('allowsRejected', { limit, before: choices.max_rejected ?? 0 })
+    await navigate(propose({ name: saved.name, version: saved.version, file: { text, format }, effect, requireReady: true }))
   }
   return (
     <>

@@ -24,6 +24,7 @@ interface Props {
 }
 
 const smallest = 0.4
+const largest = 1.5
 const margin = 20
 const foot = 40
 const highest = 640
@@ -68,10 +69,12 @@ function Plane({ graph, selected, select, isOpen, toggle }: Props) {
   // Values change all the time, but vertices keep their places.
   // eslint-disable-next-line react-hooks/exhaustive-deps
   const placed = useMemo(() => place(pipelines, isOpen, width - 2 * margin), [shape])
-  const zoom = Math.min(1, Math.max(0.6, (width - 2 * margin) / (placed.width || 1)))
-  const height = Math.min(highest, Math.max(280, placed.height * zoom + 2 * margin + foot))
+  const fitsHeight = Math.max(1, (highest - 2 * margin - foot) / (placed.height || 1)) // a tall graph is panned, not shrunk
+  const zoom = Math.min(largest, fitsHeight, Math.max(0.6, (width - 2 * margin) / (placed.width || 1)))
+  const height = Math.min(highest, placed.height * zoom + 2 * margin + foot)
   const nodes = nodesOf(placed, graph, { selected, select, toggle })
   const start = { x: Math.max(margin, (width - placed.width * zoom) / 2), y: Math.max(margin, (height - foot - placed.height * zoom) / 2), zoom }
+  const fit = () => void flow.fitView({ padding: 0.05, maxZoom: largest })
 
   const at = useRef(selected) // keys may arrive faster than the page renders
   useLayoutEffect(() => {
@@ -112,7 +115,7 @@ function Plane({ graph, selected, select, isOpen, toggle }: Props) {
             width={width}
             height={height}
             minZoom={smallest}
-            maxZoom={1.5}
+            maxZoom={2}
             onlyRenderVisibleElements={nodes.length > many}
             nodesDraggable={false}
             nodesConnectable={false}
@@ -139,7 +142,7 @@ function Plane({ graph, selected, select, isOpen, toggle }: Props) {
           <button type="button" className="btn icon" aria-label={t('zoomIn')} title={t('zoomIn')} onClick={() => void flow.zoomIn()}>
             <PlusIcon className="i" aria-hidden />
           </button>
-          <button type="button" className="btn icon" aria-label={t('fit')} title={t('fit')} onClick={() => void flow.fitView({ padding: 0.05, maxZoom: 1 })}>
+          <button type="button" className="btn icon" aria-label={t('fit')} title={t('fit')} onClick={fit}>
             <MaximizeIcon className="i" aria-hidden />
           </button>
         </div>

@@ -89,8 +89,10 @@ function Drawn({ graph }: { graph: Graph }) {
   if (phone) return <VertexList graph={graph} selected={vertex ? Number(vertex) : undefined} select={select} isOpen={isOpen} toggle={many ? toggle : undefined} />
   const pipeline = pipelines.find(p => p.vertices.some(v => v.vertex_id === asked))
   const chosen = pipeline?.vertices.find(v => v.vertex_id === asked)
+  // A low graph takes the whole width, with the details below it.
+  const isLow = pipelines.flatMap(p => p.vertices).filter(v => v.kind === 'sink').length <= 2
   return (
-    <div className={`graph${chosen ? '' : ' alone'}`}>
+    <div className={`graph${chosen ? '' : ' alone'}${isLow ? ' low' : ''}`}>
       <Suspense fallback={<div className="canvas" style={{ height: 400 }} />}>
         <Canvas graph={graph} selected={asked} select={select} isOpen={isOpen} toggle={many ? toggle : undefined} />
       </Suspense>

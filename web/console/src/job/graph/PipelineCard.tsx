@@ -18,7 +18,7 @@ export function PipelineCard({ pipeline, live, toggle }: Props) {
   const { pipeline_id: id, vertices } = pipeline
   const most = busiest(pipeline)
   const rows = written(pipeline, live)
-  const names = (kind: string) => [...new Set(vertices.filter(v => v.kind === kind).map(v => v.plugin_name))].join(', ')
+  const names = (kind: string) => [...new Set(vertices.filter(v => v.kind === kind).map(v => v.name))].join(', ')
   return (
     <button type="button" className="vertex" aria-expanded={false} data-pipeline={id} onClick={() => toggle?.(id)}>
       <span className="v-name">

@@ -13,7 +13,7 @@ export function Verdict({ graph, job }: { graph: Graph; job: JobDetails }) {
   const slow = bottleneck && vertices.get(bottleneck.vertex_id)
   const blocked = graph.live && (job.lag_ms ?? 0) > 5000 && [...vertices.values()].find(v => v.kind === 'sink' && v.busy_ratio > 0.9)
   if (!slow && blocked) {
-    return <Sentence off title={t('lagIs', { time: format.duration(job.lag_ms ?? 0) })} detail={t('targetBlocks', { name: blocked.plugin_name })} />
+    return <Sentence off title={t('lagIs', { time: format.duration(job.lag_ms ?? 0) })} detail={t('targetBlocks', { name: blocked.name })} />
   }
   if (!slow) {
     const lag = graph.live && job.lag_ms !== undefined
@@ -30,13 +30,13 @@ export function Verdict({ graph, job }: { graph: Graph; job: JobDetails }) {
   return (
     <Sentence
       off
-      title={t(slow.kind === 'sink' ? 'bottleneckSink' : 'bottleneckTransform', { name: slow.plugin_name, busy: format.percent(slow.busy_ratio) })}
+      title={t(slow.kind === 'sink' ? 'bottleneckSink' : 'bottleneckTransform', { name: slow.name, busy: format.percent(slow.busy_ratio) })}
       detail={
         waiting.length > 2
           ? t('waitMany', { count: waiting.length, share: format.percent(Math.max(...waiting.map(v => v.backpressured_ratio))) })
           : a && b
-            ? t('waitTwo', { a: a.plugin_name, aShare: share(a), b: b.plugin_name, bShare: share(b) })
-            : a && t('waitOne', { a: a.plugin_name, aShare: share(a) })
+            ? t('waitTwo', { a: a.name, aShare: share(a), b: b.name, bShare: share(b) })
+            : a && t('waitOne', { a: a.name, aShare: share(a) })
       }
     />
   )

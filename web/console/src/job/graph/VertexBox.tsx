@@ -34,7 +34,7 @@ export const VertexBox = memo(function VertexBox({ vertex, live, hot, selected, 
     >
       <span className="v-name" translate="no">
         <VertexIcon vertex={vertex} />
-        <b className="clip">{vertex.plugin_name}</b>
+        <b className="clip">{vertex.name}</b>
       </span>
       <span className="v-kind">{t(kinds[vertex.kind] ?? 'transform')}</span>
       <span className="v-what" translate="no">

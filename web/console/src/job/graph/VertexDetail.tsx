@@ -25,7 +25,7 @@ export function VertexDetail({ vertex, pipeline, live }: { vertex: Vertex; pipel
       <header>
         <h3 translate="no">
           <Link className="plain" to={referencePath(vertex.kind, vertex.plugin_name)}>
-            {vertex.plugin_name}
+            {vertex.name}
           </Link>
         </h3>
         <span className="dim">{t(kinds[vertex.kind] ?? 'transform')}</span>

@@ -46,7 +46,7 @@ export function VertexList({ graph: { pipelines, live, bottleneck }, selected, s
                     live={live}
                     hot={vertex.vertex_id === bottleneck?.vertex_id}
                     selected={pressed}
-                    from={inputs(pipeline, vertex.vertex_id).map(v => v.plugin_name).join(', ')}
+                    from={inputs(pipeline, vertex.vertex_id).map(v => v.name).join(', ')}
                     select={chosen => select(chosen === selected ? undefined : chosen)}
                   />
                   {pressed && (

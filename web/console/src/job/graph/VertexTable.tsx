@@ -23,7 +23,7 @@ export function VertexTable({ graph }: { graph: Graph }) {
     const share = (ratio: number) => format.percent(ratio)
     return [
       { id: 'pipeline', title: t('pipelineTitle'), cell: r => r.pipeline.pipeline_id },
-      { id: 'vertex', title: t('vertex'), cell: r => <span className="name" translate="no">{r.vertex.plugin_name}</span> },
+      { id: 'vertex', title: t('vertex'), cell: r => <span className="name" translate="no">{r.vertex.name}</span> },
       {
         id: 'tables',
         title: t('tableOrTopic'),
@@ -38,7 +38,7 @@ export function VertexTable({ graph }: { graph: Graph }) {
         id: 'input',
         title: t('input'),
         className: 'wide',
-        cell: r => <span translate="no">{inputs(r.pipeline, r.vertex.vertex_id).map(v => v.plugin_name).join(', ') || '–'}</span>,
+        cell: r => <span translate="no">{inputs(r.pipeline, r.vertex.vertex_id).map(v => v.name).join(', ') || '–'}</span>,
       },
       live
         ? { id: 'rate', title: t('rowsPerSTitle'), className: 'right', cell: r => <span className="live">{format.compact(r.vertex.rows_per_s)}</span> }
@@ -52,7 +52,12 @@ export function VertexTable({ graph }: { graph: Graph }) {
           return fill === null ? '–' : share(fill)
         },
       },
-      { id: 'busy', title: t('busy'), className: 'right', cell: r => <span className={r.hot ? 'failed strong' : undefined}>{share(r.vertex.busy_ratio)}</span> },
+      {
+        id: 'busy',
+        title: t('busy'),
+        className: 'right',
+        cell: r => <span className={r.hot ? 'waiting strong' : undefined}>{share(r.vertex.busy_ratio)}</span>,
+      },
       { id: 'backpressured', title: t('backpressured'), className: 'right wide', cell: r => share(r.vertex.backpressured_ratio) },
       { id: 'idle', title: t('idle'), className: 'right wide', cell: r => share(r.vertex.idle_ratio) },
     ]

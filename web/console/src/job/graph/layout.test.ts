@@ -15,6 +15,7 @@ function pipeline(id: number, ways: string): Pipeline {
     vertices: ids.map(vertex => ({
       vertex_id: vertex,
       kind: edges.some(([from]) => from === vertex) ? (edges.some(([, to]) => to === vertex) ? 'transform' : 'source') : 'sink',
+      name: '',
       plugin_name: '',
       tables: [],
       rows_in: 0,

@@ -9,6 +9,7 @@ import { useFilters } from '../../components/filters'
 import { useFormat } from '../../i18n/format'
 import { Bones } from '../Bones'
 import { Checkpoints } from '../checkpoints/Checkpoints'
+import { kinds } from '../graph/VertexBox'
 import { useMarks } from '../marks'
 import { useText } from '../text'
 
@@ -32,7 +33,7 @@ export function Metrics({ job }: { job: JobDetails }) {
         <Choice<Range> label={t('timeRange')} value={chosen} choose={value => change({ range: value === '1h' ? '' : value })} options={ranges.map(r => [r, t(`range_${r}`)] as const)} />
       </div>
       {metrics.data ? (
-        <Charts series={metrics.data} vertices={vertices} />
+        <Charts series={metrics.data} vertices={vertices} ended={job.finished_ms !== null} />
       ) : metrics.error ? (
         <Failure title={t('metricsFailed')} error={metrics.error} retry={() => void metrics.refetch()} />
       ) : (
@@ -50,7 +51,7 @@ export function Metrics({ job }: { job: JobDetails }) {
   )
 }
 
-function Charts({ series, vertices }: { series: Series; vertices: readonly Vertex[] }) {
+function Charts({ series, vertices, ended }: { series: Series; vertices: readonly Vertex[]; ended: boolean }) {
   const t = useText()
   const format = useFormat()
   const marks = useMarks(series.marks)
@@ -58,12 +59,14 @@ function Charts({ series, vertices }: { series: Series; vertices: readonly Verte
   const count = Math.max(0, ...Object.values(values).map(v => v.length))
   const times = Array.from({ length: count }, (_, i) => from + i * step)
   const line = (name: string, value: string): Line[] => (values[value]?.some(v => v !== null) ? [{ name, values: values[value] }] : [])
-  // A name is followed by the table if several vertices have it.
+  // A name is followed by the kind or the table if several vertices have it.
   const nameOf = (id: number) => {
     const vertex = vertices.find(v => v.vertex_id === id)
     if (!vertex) return String(id)
-    const same = vertices.filter(v => v.plugin_name === vertex.plugin_name && v.kind === vertex.kind).length > 1
-    return same ? t('vertexOf', { name: vertex.plugin_name, table: vertex.tables[0] ?? String(id) }) : vertex.plugin_name
+    const namesakes = vertices.filter(v => v.name === vertex.name && v !== vertex)
+    if (!namesakes.length) return vertex.name
+    const sharesKind = namesakes.some(v => v.kind === vertex.kind)
+    return t('vertexOf', { name: vertex.name, table: sharesKind ? (vertex.tables[0] ?? String(id)) : t(kinds[vertex.kind] ?? 'transform') })
   }
   const ofVertices = (value: string) =>
     Object.keys(values)
@@ -81,6 +84,8 @@ function Charts({ series, vertices }: { series: Series; vertices: readonly Verte
     { title: t('inputQueue'), lines: ofVertices('queue_fill_ratio'), write: format.percent, max: 1 },
   ].filter(chart => chart.lines.length)
   if (!charts.length) return <Empty title={t('noMetrics')}>{t('noMetricsWhy')}</Empty>
+  const hasLine = charts.some(chart => chart.lines.some(one => one.values.filter(value => value !== null).length > 1))
+  if (ended && !hasLine) return <p className="dim">{t('tooShort')}</p>
   return (
     <div className="grid3">
       {charts.map(({ title, lines, ...chart }) => (

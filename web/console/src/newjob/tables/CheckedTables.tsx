@@ -11,6 +11,8 @@ interface Props extends Selection {
   job: Guided
   catalog: Catalog
   tables: readonly ListedTable[]
+  search: string
+  setSearch: (text: string) => void
   /** Opens the panel of a table, if the source has one. */
   open?: (table: ListedTable) => void
   checkAgain: () => void
@@ -21,11 +23,10 @@ const views = ['all', 'selected', 'problems'] as const
 const openFixes = 2
 
 /** The tables of New job with their checks, problems first. */
-export function CheckedTables({ job, catalog, tables, open, checkAgain, ...selection }: Props) {
+export function CheckedTables({ job, catalog, tables, open, checkAgain, search, setSearch, ...selection }: Props) {
   const t = useText()
   const summaryOf = useSummary()
   const [view, setView] = useState<(typeof views)[number]>('all')
-  const [search, setSearch] = useState('')
   const [schema, setSchema] = useState('')
   const [unfolded, setUnfolded] = useState<readonly string[]>([])
   const sorted = useMemo(() => tables.toSorted((a, b) => severity(b) - severity(a)), [tables])

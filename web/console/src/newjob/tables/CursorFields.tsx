@@ -3,7 +3,7 @@ import { useId } from 'react'
 import { Field } from '../../components/Field'
 import { OptionCards } from '../../components/OptionCards'
 import { useFormat } from '../../i18n/format'
-import { entryOf } from './choices'
+import { entryOf, updateTime } from './choices'
 import { type Editing, errorOf, type SourceColumn } from './editing'
 import { FieldError } from './FieldError'
 import { useText } from './text'
@@ -79,7 +79,7 @@ export function CursorFields({ editing, rows }: { editing: Editing; rows?: numbe
 /** The column to offer first: the time of the last update, any time, or the first one. */
 function likelyCursor(candidates: readonly SourceColumn[]): SourceColumn | undefined {
   const times = candidates.filter(({ cursor }) => cursor === 'time')
-  return times.find(({ name }) => /updat|modif|chang/i.test(name)) ?? times.at(-1) ?? candidates[0]
+  return times.find(({ name }) => updateTime.test(name)) ?? times.at(-1) ?? candidates[0]
 }
 
 function OverlapField({ editing: { choice, change, isLocked }, isTime }: { editing: Editing; isTime: boolean }) {

@@ -1,8 +1,10 @@
-import { useId } from 'react'
+import { type ReactNode, useId } from 'react'
 
 import type { Guided } from '../../api/client'
 import { Field } from '../../components/Field'
 import { choiceOf, type ListedTable, mergesTables, patternName, sameNames } from './choices'
+import { FieldError } from './FieldError'
+import { renamedAmongNew } from './newTables'
 import { useText } from './text'
 
 interface Props {
@@ -15,17 +17,20 @@ interface Props {
   locked: readonly string[]
   isSaved: boolean
   offersNewTables: boolean
+  /** Further fields. */
+  children?: ReactNode
 }
 
 const policies = ['apply', 'ask', 'ignore'] as const
 
 /** What applies to all tables: the pattern of their target names, the policy for schema changes, and whether new ones join. */
-export function JobFields({ job, change, tables, prefix, locked, isSaved, offersNewTables }: Props) {
+export function JobFields({ job, change, tables, prefix, locked, isSaved, offersNewTables, children }: Props) {
   const t = useText()
   const id = useId()
   const policy = policies.find(name => name === (job.schema_changes || (isSaved ? '' : 'ask')))
   const namesLocked = locked.includes('table_names')
   const policyLocked = locked.includes('schema_changes')
+  const renamed = renamedAmongNew(job)
 
   const namesHint = () => {
     if (namesLocked) return t('locked')
@@ -73,9 +78,11 @@ export function JobFields({ job, change, tables, prefix, locked, isSaved, offers
             <input type="checkbox" checked={!!job.new_tables} onChange={e => change({ new_tables: e.target.checked })} />
             {t('newTables')}
           </label>
-          {job.new_tables && <span className="hint">{t('newTablesHint')}</span>}
+          <FieldError id={`${id}-new`} message={renamed && t('newTablesRenamed', { table: renamed })} />
+          {job.new_tables && !renamed && <span className="hint">{t('newTablesHint')}</span>}
         </div>
       )}
+      {children}
     </div>
   )
 }

@@ -1,11 +1,11 @@
 import { FileCodeIcon } from 'lucide-react'
-import { type ReactNode, useState } from 'react'
+import type { ReactNode } from 'react'
 
 import type { Guided } from '../../api/client'
 import { changedTables, choiceOf, type ListedTable, matching } from './choices'
 import type { CustomPart } from './saved'
 import { useSummary } from './summary'
-import { Estimate, FailedCheck, TableSearch } from './TableFacts'
+import { Estimate, FailedCheck, Missing, TableSearch } from './TableFacts'
 import { type Selection, TableList } from './TableList'
 import { useText } from './text'
 
@@ -13,6 +13,8 @@ interface Props extends Selection {
   job: Guided
   original?: Guided
   tables: readonly ListedTable[]
+  search: string
+  setSearch: (text: string) => void
   custom: ReadonlyMap<string, CustomPart[]>
   /** The schema or folder of the targets. */
   prefix: string
@@ -21,10 +23,9 @@ interface Props extends Selection {
 }
 
 /** The narrow list beside the panel: each table with a summary of its choice, and how it differs from the saved version. */
-export function ShapedTables({ job, original, tables, custom, prefix, opened, open, ...selection }: Props) {
+export function ShapedTables({ job, original, tables, custom, prefix, opened, open, search, setSearch, ...selection }: Props) {
   const t = useText()
   const summaryOf = useSummary()
-  const [search, setSearch] = useState('')
   const changes = original && changedTables(job, original)
 
   const rows = (table: ListedTable, tick: ReactNode) => {
@@ -41,6 +42,7 @@ export function ShapedTables({ job, original, tables, custom, prefix, opened, op
           {summary && <span className="subline dim">{summary}</span>}
           <span className="subline">
             <FailedCheck table={table} />
+            {table.unlisted && <Missing table={table} source={job.source} />}
           </span>
         </td>
         <td className="right">

@@ -3,6 +3,7 @@ import { LockIcon, SearchIcon, TriangleAlertIcon } from 'lucide-react'
 import { Command } from '../../components/Command'
 import { Status } from '../../components/Status'
 import { useFormat } from '../../i18n/format'
+import { useCatalog } from './catalog'
 import type { ListedTable } from './choices'
 import { useText } from './text'
 
@@ -28,6 +29,18 @@ export function FailedCheck({ table: { problem } }: { table: ListedTable }) {
   return (
     <Status state={problem.blocks ? 'failed' : 'waiting'} icon={problem.blocks ? LockIcon : TriangleAlertIcon}>
       {t(problem.code as ProblemCode)}
+    </Status>
+  )
+}
+
+/** Marks an unlisted table that the source cannot describe either. A view is unlisted too, but has columns. */
+export function Missing({ table, source }: { table: ListedTable; source: string }) {
+  const t = useText()
+  const { error } = useCatalog(source, { table: table.name })
+  if (!error || error.unreachable) return null
+  return (
+    <Status state="failed" icon={TriangleAlertIcon}>
+      {t('missing')}
     </Status>
   )
 }

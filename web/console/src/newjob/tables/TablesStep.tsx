@@ -16,6 +16,7 @@ import { JobFields } from './JobFields'
 import { skippedTables, withPickedUp } from './newTables'
 import { customTransforms } from './saved'
 import { ShapedTables } from './ShapedTables'
+import { SharedCursor } from './SharedCursor'
 import { TablePanel } from './TablePanel'
 import { useText } from './text'
 
@@ -91,6 +92,7 @@ function ListedSource({ job: named, change: changeNamed, reopened, base, catalog
   const locked = reopened?.locked ?? []
   const [filters, setFilters] = useFilters(['table'])
   const [clicked, setClicked] = useState<string>()
+  const [search, setSearch] = useState('')
   const [first] = useState(job) // the list keeps its order while tables are changed
   const [leftOut] = useState(() => new Map<string, TableChoice>()) // a table that is chosen again gets its masks back
   const custom = useMemo(() => customTransforms(reopened), [reopened])
@@ -115,7 +117,12 @@ function ListedSource({ job: named, change: changeNamed, reopened, base, catalog
   }
   const opened = isDatabase ? (tableNamed(tables, filters.table) ?? (original && tables[0])) : undefined
   const offersNewTables = !!catalog.sql && !catalog.more && !selection.locked
-  const fields = isDatabase && <JobFields {...{ job, change, tables, prefix, locked, offersNewTables }} isSaved={!!original} />
+  const offersCursor = !!catalog.sql && !job.follow && !locked.includes('cursor')
+  const fields = isDatabase && (
+    <JobFields {...{ job, change, tables, prefix, locked, offersNewTables }} isSaved={!!original}>
+      {offersCursor && <SharedCursor {...{ job, change, tables, reopened }} />}
+    </JobFields>
+  )
   const incomplete = catalog.more && <p className="waiting">{t('more')}</p>
 
   if (!opened) {
@@ -126,7 +133,7 @@ function ListedSource({ job: named, change: changeNamed, reopened, base, catalog
         {incomplete}
         {!tables.length && <p>{t('noTables')}</p>}
         {tables.length > 0 && (
-          <CheckedTables {...{ job, catalog, tables, checkAgain }} {...selection} open={isDatabase ? open : undefined} />
+          <CheckedTables {...{ job, catalog, tables, checkAgain, search, setSearch }} {...selection} open={isDatabase ? open : undefined} />
         )}
       </FlowBody>
     )
@@ -137,7 +144,7 @@ function ListedSource({ job: named, change: changeNamed, reopened, base, catalog
         <h1 tabIndex={-1}>{t('tables')}</h1>
         {fields}
         {incomplete}
-        <ShapedTables {...{ job, original, tables, custom, prefix, opened, open }} {...selection} />
+        <ShapedTables {...{ job, original, tables, custom, prefix, opened, open, search, setSearch }} {...selection} />
       </div>
       <TablePanel
         key={opened.name}
@@ -159,9 +166,10 @@ function tableNamed(tables: readonly ListedTable[], name: string): ListedTable |
   return tables.find(table => table.name === name || table.label === name) ?? tables.find(table => name.endsWith(`.${table.label}`))
 }
 
-/** Lists the tables. In Edit job, the changed ones come first, then those with choices, then the others that the job reads. */
+/** Lists the tables by schema. In Edit job, the changed ones come first, then those with choices, then the others that the job reads. */
 function inOrder(catalog: Catalog, job: Guided, original: Guided | undefined, custom: ReadonlyMap<string, unknown>): ListedTable[] {
   const tables = listTables(catalog.tables, [...job.tables, ...(original?.tables ?? [])])
+  tables.sort((a, b) => (a.schema ?? '').localeCompare(b.schema ?? ''))
   if (!original) return tables
   const changes = changedTables(job, original)
   const chosen = new Set(job.tables)

@@ -5,7 +5,7 @@ import type { Catalog, Guided, Problem } from '../../api/client'
 import { get, keyOf } from '../../api/queries'
 import { useFormat } from '../../i18n/format'
 import { choiceOf, listTables, mergesTables, sharingTarget } from './choices'
-import { withPickedUp } from './newTables'
+import { renamedAmongNew, withPickedUp } from './newTables'
 import { sampleQuery } from './sample'
 import { useText } from './text'
 
@@ -53,6 +53,7 @@ export function useChosenTables(job: Guided): ChosenTables {
   if (blocked) return { ready: false, summary: t('blockedBy', { table: blocked.label }) }
   const wrong = chosen.find(table => invalid.has(table.name) || sharingTarget(job, tables, table))
   if (wrong) return { ready: false, summary: t('invalidIn', { table: wrong.label }) }
+  if (renamedAmongNew(job)) return { ready: false, summary: t('invalidIn', { table: t('newTables') }) }
 
   const ready = chosen.length > 0 && !mergesTables(job)
   const counts = { chosen: chosen.length, count: tables.length }

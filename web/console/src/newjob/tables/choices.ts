@@ -7,10 +7,15 @@ export type TableChoice = NonNullable<Guided['columns']>[string]
 export interface ListedTable extends CatalogTable {
   /** Its name with the schema. */
   label: string
+  /** The job names it, but the catalog does not. */
+  unlisted?: boolean
 }
 
 /** The pattern of target names that keeps the source's names. */
 export const sameNames = '${table_name}'
+
+/** Matches the usual names of a column with the time of a row's last update. */
+export const updateTime = /updat|modif|chang/i
 
 const noChoice: TableChoice = {}
 
@@ -95,7 +100,7 @@ export function listTables(catalog: readonly CatalogTable[], named: readonly str
     unlisted.delete(name)
     return { ...table, name, label }
   })
-  return [...listed, ...[...unlisted].map(name => ({ name, label: name }))]
+  return [...listed, ...[...unlisted].map(name => ({ name, label: name, unlisted: true }))]
 }
 
 /** The tables whose name contains a text, ignoring case. */

@@ -1,5 +1,5 @@
 import type { Catalog, Guided } from '../../api/client'
-import { listTables } from './choices'
+import { choiceOf, listTables } from './choices'
 
 /** The tables that a job does not name, in the schemas that it reads. Those with a dot in their name are never picked up. */
 function othersOf(job: Guided, catalog: Catalog): string[] {
@@ -22,4 +22,9 @@ export function skippedTables(job: Guided, catalog: Catalog): string[] | undefin
   if (!job.new_tables) return undefined
   const named = new Set(job.tables)
   return [...new Set([...(job.skipped_tables ?? []), ...othersOf(job, catalog)])].filter(name => !named.has(name))
+}
+
+/** A table whose own target name keeps the job from picking up new tables, because one of them could get the same target. */
+export function renamedAmongNew(job: Guided): string | undefined {
+  return job.new_tables ? job.tables.find(table => choiceOf(job, table).target) : undefined
 }
