@@ -132,6 +132,7 @@ V2 GET /api/v1/jobs/{job}/exceptions      401 401 404 404 404 404 401
 V2 GET /api/v1/jobs/{job}/logs            401 401 404 404 404 404 401
 V2 GET /api/v1/jobs/{job}/config          401 401 404 404 404 404 401
 V2 GET /api/v1/jobs/{job}/runs            401 401 404 404 404 404 401
+V2 GET /api/v1/jobs/{job}/outcome         401 401 404 404 404 404 401
 V2 GET /api/v1/jobs/{job}/report/summary  401 401 404 404 404 404 401
 V2 GET /api/v1/jobs/{job}/comparisons     401 401 404 404 404 404 401
 V2 GET /api/v1/nodes                      401 401 200 200 200 200 401
@@ -193,6 +194,7 @@ V2 DELETE /api/v1/cleanups/{cleanup}      401 401 403 403 409 409 401
 V2 POST /api/v1/saved-jobs/{name}/actions 401 401 403 403 409 409 401
 V2 POST /api/v1/saved-jobs/{name}/backfill 401 401 403 403 409 409 401
 V2 POST /api/v1/saved-job-actions         401 401 403 403 409 409 401
+V2 POST /api/v1/runs                      401 401 403 403 409 409 401
 V2 GET /api/v1/next-starts                401 401 200 200 200 200 401
 V2 GET /api/v1/connection-types           401 401 200 200 200 200 401
 V2 GET /api/v1/connections                401 401 200 200 200 200 401

@@ -18,6 +18,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"seikan/appliance/api"
+	"seikan/db/state"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
@@ -188,6 +189,11 @@ func applyAll(
 	for _, j := range all {
 		if kept[j.Name] || !scope.removes(j) {
 			continue
+		}
+		if dryRun && j.GroupName() != "" {
+			if err := api.MethodSavedHoldings.Call(ctx, client, savedjob.RemoveRequest{Name: j.Name}, nil); errors.Is(err, state.ErrForbidden) {
+				return results, fmt.Errorf("prune: %w", err)
+			}
 		}
 		if !dryRun {
 			if err := remove(j.Name); err != nil {

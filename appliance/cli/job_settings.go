@@ -85,7 +85,11 @@ func orderRequests(ctx context.Context, client *api.Client, requests []savedjob.
 	}
 	for i, r := range requests {
 		requested[r.Name] = true
-		requests[i].Settings = scope.adopt(r.Settings, byName[r.Name])
+		adopted, err := scope.adopt(r.Settings, byName[r.Name])
+		if err != nil {
+			return nil, err
+		}
+		requests[i].Settings = adopted
 	}
 	for _, r := range requests {
 		if scope.removes(byName[r.After]) && r.After != "" && !requested[r.After] {

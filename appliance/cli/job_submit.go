@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -96,8 +97,8 @@ func (r *submission) runScripted(c *cobra.Command, t *terminal, p clusterTarget,
 	switch {
 	case given("label"), given("start-over"), given("job-id"):
 		return coded{exitUsage, errors.New("--label, --start-over and --job-id cannot be combined with --key, or with --wait for a saved job")}
-	case given("key") && r.key == "":
-		return coded{exitUsage, errors.New("--key is empty")}
+	case given("key") && r.key == "", strings.HasPrefix(r.key, "-"): // as from a variable that is not set
+		return coded{exitUsage, errors.New("--key is empty, or begins with a hyphen")}
 	}
 	client, err := r.connect(ctx, t, p, output)
 	if err != nil {

@@ -96,7 +96,7 @@ func (s *Server) answerClient(ctx context.Context, name string, body json.RawMes
 	if !known || m.rule == nodesOnly {
 		return nil, s.unknownMethod(name)
 	}
-	if state.CallerOf(ctx).Admin && !seesNoRows(ctx) {
+	if state.CallerOf(ctx).Admin {
 		return m.handle(ctx, body)
 	}
 	if err := s.admitWithoutKey(ctx, m, body); err != nil {
@@ -108,7 +108,7 @@ func (s *Server) answerClient(ctx context.Context, name string, body json.RawMes
 	}
 	var about api.JobRequest
 	_ = json.Unmarshal(body, &about) // other requests are about no single job
-	return withholder{s.jobs.HiddenRuns(ctx), seesNoRows(ctx)}.answer(answer, about.ID), nil
+	return s.withholderFor(ctx).answer(answer, about.ID), nil
 }
 
 // admitWithoutKey applies the rule of a method to a client without the cluster key.

@@ -47,13 +47,13 @@ var (
 type withholder struct {
 	// hidden reports whether a run loses its examples and the quoted parts of its errors. It may be nil.
 	hidden func(jobID string) bool
-	// all removes the examples and the whole errors of every run.
-	all bool
+	// whole removes the whole errors of those runs, because a server may not put values in quotes.
+	whole bool
 }
 
 // answer returns an answer about a job without what the caller may not see. It changes what the answer refers to.
 func (w withholder) answer(answer any, jobID string) any {
-	if answer == nil || (w.hidden == nil && !w.all) {
+	if answer == nil || w.hidden == nil {
 		return answer
 	}
 	out := reflect.New(reflect.TypeOf(answer)).Elem()
@@ -61,8 +61,6 @@ func (w withholder) answer(answer any, jobID string) any {
 	w.value(out, jobID)
 	return out.Interface()
 }
-
-func (w withholder) hides(jobID string) bool { return w.all || w.hidden(jobID) }
 
 func (w withholder) value(v reflect.Value, jobID string) {
 	switch v.Kind() {
@@ -73,7 +71,7 @@ func (w withholder) value(v reflect.Value, jobID string) {
 			w.value(v.Index(i), jobID)
 		}
 	case reflect.Struct:
-		if d, ok := v.Addr().Interface().(*report.Difference); ok && w.all { // its other texts have no values
+		if d, ok := v.Addr().Interface().(*report.Difference); ok && w.whole && w.hidden(jobID) { // its other texts have no values
 			d.Example, d.Statement = "", ""
 			return
 		}
@@ -93,17 +91,17 @@ func (w withholder) field(field reflect.Value, name, jobID string) {
 	case !field.CanSet():
 	case field.Kind() != reflect.String:
 		w.value(field, jobID)
-	case field.Type() == reflect.TypeFor[advice.Packed]() && w.hides(jobID):
+	case field.Type() == reflect.TypeFor[advice.Packed]() && w.hidden(jobID):
 		field.SetString("")
-	case slices.Contains(exampleFields, name) && w.hides(jobID):
+	case slices.Contains(exampleFields, name) && w.hidden(jobID):
 		field.SetString("")
-	case w.all && name == "Detail":
+	case w.whole && w.hidden(jobID) && name == "Detail":
 		field.SetString("")
-	case w.all && slices.Contains(errorFields, name) && field.String() != "":
+	case w.whole && w.hidden(jobID) && slices.Contains(errorFields, name) && field.String() != "":
 		field.SetString(conceal.Withheld)
-	case slices.Contains(errorFields, name) && w.hides(jobID):
+	case slices.Contains(errorFields, name) && w.hidden(jobID):
 		field.SetString(conceal.Text(field.String(), nil))
-	case name == "Detail" && w.hides(jobID):
+	case name == "Detail" && w.hidden(jobID):
 		field.SetString(withholdInDetail(field.String()))
 	}
 }

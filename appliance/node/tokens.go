@@ -50,10 +50,16 @@ func admitToken(user *auth.Login, method string) error {
 	return fmt.Errorf("%w: only seikan job and seikan apply take one; give --at the node port as HOST:PORT", api.ErrToken)
 }
 
-type withoutRowsKey struct{}
+type tokenRoleKey struct{}
 
-// seesNoRows reports whether the caller of ctx has a role that may not see the values of rows.
-func seesNoRows(ctx context.Context) bool { return ctx.Value(withoutRowsKey{}) != nil }
+// withholderFor returns the withholder for a client that is no admin.
+func (s *Server) withholderFor(ctx context.Context) withholder {
+	role, hasToken := ctx.Value(tokenRoleKey{}).(auth.Role)
+	if hasToken && !role.Includes(auth.Operator) {
+		return withholder{hidden: func(string) bool { return true }, whole: true}
+	}
+	return withholder{hidden: s.jobs.HiddenRuns(ctx), whole: hasToken}
+}
 
 // handleWithToken is the handler of web.CommandsPath. Neither a session nor the caller's address counts as a login.
 func (s *httpServer) handleWithToken(w http.ResponseWriter, r *http.Request) {
@@ -71,9 +77,7 @@ func (s *httpServer) handleWithToken(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	ctx := state.WithActor(state.WithCaller(r.Context(), user.Caller()), auth.ActorOf(r, user))
-	if !user.Role.Includes(auth.Operator) {
-		ctx = context.WithValue(ctx, withoutRowsKey{}, true)
-	}
+	ctx = context.WithValue(ctx, tokenRoleKey{}, user.Role)
 	r.URL.Path = api.Path + method
 	s.handleAdmin(w, r.WithContext(ctx))
 }

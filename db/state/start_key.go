@@ -74,6 +74,21 @@ func (j *Jobs) claimKey(ctx context.Context, s Submit) ([]db.Statement, error) {
 	}), nil
 }
 
+// DropUnfinishedKeys makes the keys of a job start new runs, instead of continuing those that have stopped.
+func (j *Jobs) DropUnfinishedKeys(ctx context.Context, name string) error {
+	const unfinished = "FROM start_key WHERE job = ? AND job_id IN (SELECT id FROM job WHERE finish_ms IS NOT NULL AND status <> ?)"
+	rows, err := j.query(ctx, "SELECT 1 "+unfinished, name, string(Finished))
+	if lacksTable(err) {
+		return nil
+	}
+	if len(rows) == 0 {
+		return err
+	}
+	return j.do(ctx, "forget the keys of job "+name, func() ([]db.Statement, error) {
+		return []db.Statement{db.S("DELETE "+unfinished, name, string(Finished))}, nil
+	})
+}
+
 // markKeyed sets EndedJob.Keyed.
 func (j *Jobs) markKeyed(ctx context.Context, ended []EndedJob) error {
 	if len(ended) == 0 {

@@ -37,6 +37,13 @@ func TestAKeyOutlivesItsJobAndThenExpires(t *testing.T) {
 	if got := must[KeyedStart](t)(j.StartOf(ctx, key)); got.JobID != "2" {
 		t.Errorf("the key of an active job has started %+v", got)
 	}
+	for _, status := range []Status{Failing, Failed} {
+		must[Job](t)(j.Move(ctx, "2", Move{To: status}))
+	}
+	now = now.Add(-2 * KeyLifetime)
+	want(t, create("3", key), ErrRunning)
+	ok(t, j.DropUnfinishedKeys(ctx, "sales"))
+	ok(t, create("3", key))
 	if !(RetentionPolicy{}).Retains(EndedJob{Status: Failed, Keyed: true}, now) {
 		t.Error("a failed job expires before its key")
 	}

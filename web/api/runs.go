@@ -22,7 +22,7 @@ type NewRun struct {
 	// Variables are the parameters of the saved job, or the values of ${name} in the file.
 	Variables map[string]string `json:"variables,omitempty"`
 	// Key makes the request repeatable for seven days.
-	Key string `json:"key,omitempty"`
+	Key *string `json:"key,omitempty"`
 }
 
 // RunOutcome says whether and how a run has ended.
@@ -44,7 +44,10 @@ func startRun(c *Call, s Services, in NewRun) (out RunOutcome, _ error) {
 	if (in.Job == "") == (in.Text == "") {
 		return out, badParameter("Expected either job or text.")
 	}
-	r := start.Request{Job: in.Job, Key: in.Key, Variables: in.Variables}
+	if in.Key != nil && *in.Key == "" {
+		return out, badParameter("The key is empty.")
+	}
+	r := start.Request{Job: in.Job, Key: *cmp.Or(in.Key, new("")), Variables: in.Variables}
 	if in.Text != "" {
 		format := cmp.Or(in.Format, "hocon")
 		file, err := c.api.parse(c.ctx(), &JobFile{Text: in.Text, Format: format, Variables: in.Variables}, job.Options{Specs: submit.Specs})

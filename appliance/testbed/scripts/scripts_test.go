@@ -130,6 +130,7 @@ func (r *runner) startsOnce(name, job string) {
 	}
 	r.exits(7, "job run "+job+" --key other -i day=1")
 	r.exits(9, "job run "+job+" --key k -i day=2")
+	r.exits(2, "job run "+job+" --key --wait")
 	killed := r.attached(line + " --wait")
 	r.Must(killed.Process.Signal(syscall.SIGTERM))
 	r.ends(130, killed)
@@ -139,6 +140,9 @@ func (r *runner) startsOnce(name, job string) {
 	r.exits(0, "job stop --savepoint "+name)
 	r.ends(6, waiting)
 
+	if isFile := job != name; isFile {
+		r.exits(9, "job run --key k -i day=1 "+r.File(".conf", strings.Replace(r.text(name), "/out/", "/elsewhere/", 1)))
+	}
 	r.Must(os.Rename(r.Dir+"/in.json", r.Dir+"/away"))
 	r.exits(1, line+" --wait")
 	r.exits(1, "job wait "+name)
@@ -175,6 +179,7 @@ func (r *runner) apply() {
 	r.Put(r.Dir+"/jobs/seikan-jobs.yaml", `a.conf: {schedule: "@yearly", labels: [daily]}`)
 	r.exits(0, "apply jobs --label git --prune")
 	r.Must(cmp.Or(os.Remove(r.Dir+"/jobs/b.conf"), os.Remove(r.Dir+"/jobs/seikan-jobs.yaml")))
+	r.exits(3, "apply jobs --label other")
 	r.exits(2, "apply jobs --label= --prune")
 	for _, step := range []struct{ flags, want string }{
 		{"", "[{a schedule [daily git]} {b manual [git]} {foreign schedule []}"},

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"seikan/db/state"
+	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/schedule"
 	"seikan/engine/manage/submit"
 )
@@ -40,6 +42,9 @@ func (v *Service) StartKeyed(ctx context.Context, key state.StartKey, parameters
 		s, err = v.continueKeyed(ctx, s, f, a, stopped, &how)
 	}
 	if err != nil {
+		return "", err
+	}
+	if err := v.checkResumedTargets(ctx, s, how); err != nil {
 		return "", err
 	}
 	if err := v.start(ctx, s, how, followers); err != nil {
@@ -87,8 +92,9 @@ func (v *Service) continueKeyed(
 	}
 	if s.JobID != jobID {
 		// Only a run with values of its own has other rows than the later run.
-		if len(a.Parameters) == 0 {
-			return s, submit.Conflict("job %s has run again since job %s stopped, which would now write outdated rows; start it with another key",
+		if len(a.Parameters) == 0 && s.JobID != "" {
+			return s, submit.Conflict("job %s has run again since job %s stopped, so the key cannot continue it; "+
+				"look for the rows of both runs in the targets before you use another key",
 				s.Name, jobID)
 		}
 		if err := checkNoResume(s, f); err != nil {
@@ -105,4 +111,42 @@ func (v *Service) continueKeyed(
 	how.resumes = true
 	how.recovers = run.Mode != streaming
 	return s, nil
+}
+
+// checkResumedTargets is CheckSameTargets for the current version of a batch job. A streaming job plans its changes when it is saved.
+func (v *Service) checkResumedTargets(ctx context.Context, s state.SavedJob, how startRequest) error {
+	if !how.resumes {
+		return nil
+	}
+	run, err := v.runOf(ctx, s, 0)
+	if err != nil || run.Mode == streaming {
+		return err
+	}
+	if err := v.fillResumed(ctx, &run, s); err != nil {
+		return err
+	}
+	file, err := v.Open(rowOf(run))
+	if err != nil {
+		return err
+	}
+	return v.CheckSameTargets(ctx, s.JobID, file)
+}
+
+// CheckSameTargets returns a state.ErrConflict if a file would continue a run from its checkpoint into other targets.
+func (v *Service) CheckSameTargets(ctx context.Context, jobID string, file *job.File) error {
+	h, err := submit.ReadHistory(ctx, v.Jobs, jobID)
+	isCompleted := func(c state.Checkpoint) bool { return c.Status == state.CheckpointCompleted }
+	if err != nil || !slices.ContainsFunc(h.Checkpoints, isCompleted) {
+		return err
+	}
+	before, _, err := v.openEarlier(h.Job)
+	if err != nil {
+		return err
+	}
+	changes, err := v.changedPlacesOf(ctx, "sink", before.Sink, file.Sink)
+	if err != nil || (len(changes) == 0 && len(file.Sink) <= len(before.Sink)) {
+		return err
+	}
+	return submit.Conflict("the targets have changed since job %s stopped, and the new ones would lack its first rows; "+
+		"undo that change, or empty the targets and use another key, for an incremental job after seikan job forget", jobID)
 }

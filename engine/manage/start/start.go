@@ -81,7 +81,8 @@ func OutcomeOf(s state.Status) Outcome {
 func decide(key state.StartKey, earlier state.KeyedStart) (How, error) {
 	switch {
 	case earlier.Variables != key.Variables:
-		return "", submit.Conflict("the key %q has started job %s with other variables; use those, or another key", key.Key, earlier.JobID)
+		return "", submit.Conflict("the key %q has started job %s with other variables, or by another file or saved job; repeat that start, or use another key",
+			key.Key, earlier.JobID)
 	case earlier.Status == "":
 		return "", submit.Conflict("job %s of the key %q has expired unfinished; check its targets, and use another key", earlier.JobID, key.Key)
 	case earlier.Status == state.Failed, earlier.Status == state.SavepointDone:
@@ -161,6 +162,11 @@ func (s Service) try(ctx context.Context, r Request, key state.StartKey) (Result
 func (s Service) run(ctx context.Context, r Request, key state.StartKey, stopped string) (jobID string, _ error) {
 	if r.File == nil {
 		return s.Saved.StartKeyed(ctx, key, r.Variables, stopped)
+	}
+	if stopped != "" {
+		if err := s.Saved.CheckSameTargets(ctx, stopped, r.File.File); err != nil {
+			return "", err
+		}
 	}
 	file := *r.File
 	file.Key = key

@@ -338,5 +338,8 @@ func Forget(ctx context.Context, jobs *state.Jobs, blobs storage.Store, name, fi
 	if err != nil || !found {
 		return false, err
 	}
+	if err := jobs.DropUnfinishedKeys(ctx, name); err != nil { // their runs would skip what is forgotten
+		return false, err
+	}
 	return true, l.erase(ctx, v)
 }
