@@ -93,7 +93,7 @@ function Drawn({ graph }: { graph: Graph }) {
   const isLow = pipelines.flatMap(p => p.vertices).filter(v => v.kind === 'sink').length <= 2
   return (
     <div className={`graph${chosen ? '' : ' alone'}${isLow ? ' low' : ''}`}>
-      <Suspense fallback={<div className="canvas" style={{ height: 400 }} />}>
+      <Suspense fallback={<div className="canvas" style={{ height: isLow ? 296 : 400 }} />}>
         <Canvas graph={graph} selected={asked} select={select} isOpen={isOpen} toggle={many ? toggle : undefined} />
       </Suspense>
       {chosen && pipeline && (
