@@ -161,7 +161,8 @@ func (r *runner) api() {
 	start := func(key string) map[string]any {
 		return r.curl("/runs", login, "-d", fmt.Sprintf(`{"text":%q,"key":%q}`, r.text("api"), key))
 	}
-	first, again, other := start("k"), start("k"), start("other")
+	first, again := start("k"), start("k")
+	other := start("other")
 	if first["start"] != "started" || again["start"] != "attached" || again["job_id"] != first["job_id"] || other["code"] != "already_running" {
 		r.t.Fatal(first, again, other)
 	}
