@@ -1,1 +1,0 @@
-import{u as e}from"./index-Cw5U5Yxl.js";import{R as t}from"./base-CaCUe1Bc.js";var n=t();function r({ms:t}){let r=e();return(0,n.jsx)(`time`,{dateTime:new Date(t).toISOString(),title:r.exact(t),children:i(t,r)})}function i(e,t){return new Date(e).toDateString()===new Date().toDateString()?t.seconds(e):t.time(e)}export{i as n,r as t};

@@ -1,0 +1,1 @@
+function e({error_summary:e=``}){return e.charAt(0).toUpperCase()+e.slice(1)}export{e as t};
