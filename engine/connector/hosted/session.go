@@ -14,7 +14,7 @@ import (
 
 const (
 	// runIdleTime is how long a JVM waits for the next phase of its job, and checkIdleTime for the next table of a check.
-	runIdleTime   = 15 * time.Second
+	runIdleTime   = 10 * time.Second
 	checkIdleTime = time.Second / 2
 	// closeTime is how long a connector may take to close.
 	closeTime = 5 * time.Second

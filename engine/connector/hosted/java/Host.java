@@ -12,6 +12,8 @@ import java.util.stream.Stream;
  */
 public final class Host {
     private static final int LEASE_EXPIRED = 75;
+    /** A JVM that has only planned a job has no lease. The node ends it earlier, unless the node is frozen. */
+    private static final int IDLE_SECONDS = 15;
     private static OutputStream responses;
 
     /** Action is a call of the connector. */
@@ -59,6 +61,7 @@ public final class Host {
         Map<Integer, Host> sessions = new HashMap<>();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         Future<?> expiry = new CompletableFuture<>();
+        Future<?> idleness = new CompletableFuture<>();
         while (true) {
             int id = requests.readInt();
             byte[] body = new byte[requests.readInt()];
@@ -69,9 +72,11 @@ public final class Host {
                 expiry = timer.schedule(() -> Runtime.getRuntime().halt(LEASE_EXPIRED), request.getLong(), TimeUnit.MILLISECONDS);
                 continue;
             }
+            idleness.cancel(false);
             Host session = sessions.computeIfAbsent(id, unused -> new Host(plugin));
             if (request.operation == 'Z') {
                 sessions.remove(id).thread.shutdown();
+                if (sessions.isEmpty()) idleness = timer.schedule(() -> Runtime.getRuntime().halt(0), IDLE_SECONDS, TimeUnit.SECONDS);
                 continue;
             }
             session.thread.execute(() -> send(id, session.answer(request)));
