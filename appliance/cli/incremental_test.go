@@ -1,6 +1,9 @@
 package cli_test
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
 	"testing"
 )
 
@@ -38,4 +41,22 @@ func TestTheSameIncrementalCopyContinuesAfterAFailure(t *testing.T) {
 			b.wantSQLite("SELECT group_concat(id) FROM b", "1,2")
 		})
 	}
+}
+
+func TestATableWithoutAKeyHidesNoTiesOfAnother(t *testing.T) {
+	b := newBench(t)
+	b.wantSQLite(`CREATE TABLE a (id int PRIMARY KEY, n int); CREATE TABLE b (id int, n int);
+		INSERT INTO a VALUES (1, 1); INSERT INTO b VALUES (1, 1); SELECT 1`, "1")
+	file := filepath.Join(b.dir, "ties.conf")
+	text := fmt.Sprintf(`env { job.name = ties }
+		source { Jdbc { url = %[1]q, table_list = [{table_path = a, incremental_column = n}, {table_path = b, incremental_column = n}] } }
+		sink { Jdbc { url = %[1]q, generate_sink_sql = true, database = main, table = "out_${table_name}" } }`, "jdbc:sqlite:"+b.dir+"/shop.db")
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	b.run("run", file).check(t, 0, nil, nil)
+	b.wantSQLite("INSERT INTO a VALUES (2, 1); SELECT 1", "1")
+	b.run("run", file).check(t, 0, nil, nil)
+	b.wantSQLite("SELECT group_concat(id) FROM out_a", "1,2")
+	b.wantSQLite("SELECT group_concat(id) FROM out_b", "1")
 }

@@ -16,6 +16,8 @@ type Targets interface {
 	Schemaless(table string) bool
 	// ReplacesRows reports whether a target of a table overwrites all columns of a row, also those that the job does not write.
 	ReplacesRows(table string) bool
+	// Upserts is Task.Overwrites for the targets of one table.
+	Upserts(table string) bool
 	// Renames reports whether all targets of a table apply record.Join.
 	Renames(table string) bool
 	// Omitted returns the columns of a table that a transform with PicksColumns leaves out.
@@ -48,6 +50,7 @@ func (noTargets) Clearers(string) []Clearer     { return nil }
 func (noTargets) Shares(string) bool            { return false }
 func (noTargets) Schemaless(string) bool        { return false }
 func (noTargets) ReplacesRows(string) bool      { return false }
+func (noTargets) Upserts(string) bool           { return false }
 func (noTargets) Renames(string) bool           { return false }
 func (noTargets) Omitted(string) []string       { return nil }
 func (noTargets) Masked(string) bool            { return false }

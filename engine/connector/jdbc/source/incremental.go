@@ -132,7 +132,8 @@ func (e *enumerator) findNew(ctx context.Context, resumed bool) error {
 			}
 			log.Info("only new rows are read", append(facts, "up_to", conceal.Value(w.high.text()))...)
 		}
-		if err := w.overlap(t, e.task.Overwrites); err != nil {
+		upserts := e.task.Overwrites || e.task.Targets().Upserts(t.schema.Table())
+		if err := w.overlap(t, upserts); err != nil {
 			return err
 		}
 	}
