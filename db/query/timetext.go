@@ -12,7 +12,7 @@ import (
 	"seikan/engine/foundation/lazyregexp"
 )
 
-// SQLite reads the text of a time as its first number, the year, if it is subtracted or cast to a date. Names do not tell which
+// SQLite reads the text of a time as its first number, the year, if it is added, subtracted or cast to a date. Names do not tell which
 // values are times, so these operands pass through a function that checks each value.
 
 var timeText = lazyregexp.New(`^(\d{4}-\d\d-\d\d|\d\d:\d\d:\d\d)`)
@@ -21,6 +21,7 @@ var timeText = lazyregexp.New(`^(\d{4}-\d\d-\d\d|\d\d:\d\d:\d\d)`)
 var registerTimeChecks = sync.OnceFunc(func() {
 	for name, message := range map[string]string{
 		"checked_operand": "A time that is text cannot be subtracted. " + ages + " Or convert it to seconds with unixepoch(x).",
+		"checked_summand": "A time that is text cannot be added. Use date(x, '+1 day') or datetime(x, '+1 hour').",
 		"checked_cast":    "A time that is text cannot be cast to a date or a time. Use date(x), time(x) or datetime(x).",
 	} {
 		sqlite.MustRegisterDeterministicScalarFunction(name, 1, func(_ *sqlite.FunctionContext, args []driver.Value) (driver.Value, error) {
@@ -155,7 +156,7 @@ func (p pieces) operandEnd(i int) int {
 	}
 }
 
-// withTimeChecks wraps the operands of each subtraction, and of each cast to a date or a time, in a checking function.
+// withTimeChecks wraps the operands of each addition and subtraction, and of each cast to a date or a time, in a checking function.
 func withTimeChecks(text string) string {
 	p := split(text)
 	before, after := map[int]string{}, map[int]string{}
@@ -167,8 +168,12 @@ func withTimeChecks(text string) string {
 		if !p.beginsOperand(i) {
 			continue
 		}
-		if end := p.operandEnd(i); p.text(i-1) == "-" || p.text(end+1) == "-" {
+		switch end := p.operandEnd(i); {
+		case p.text(i-1) == "-" || p.text(end+1) == "-":
 			before[i] += " checked_operand("
+			after[end] += ")"
+		case p.text(i-1) == "+" || p.text(end+1) == "+":
+			before[i] += " checked_summand("
 			after[end] += ")"
 		}
 	}

@@ -9,6 +9,10 @@ var argTypes = map[string][]Type{
 	"to_regtype": {"text"}, "to_regclass": {"text"}, "generate_series": {"int8", "int8", "int8"}, "set_config": {"text", "text", "bool"}, "current_setting": {"text", "bool"},
 }
 
+// printing are the functions that show their arguments as text.
+var printing = words(`concat concat_ws format quote_literal quote_nullable string_agg to_json to_jsonb json_agg jsonb_agg
+	json_object_agg jsonb_object_agg json_build_object jsonb_build_object json_build_array`)
+
 // function is a function or constant that is written or typed in a different way than SQLite does.
 type function struct {
 	typ Type // "=": that of its first argument
@@ -28,6 +32,11 @@ func (r *resolver) callType(n *node) Type {
 	for i, t := range argTypes[n.op] {
 		if i < len(n.kids) {
 			r.expect(n.kids[i], t)
+		}
+	}
+	for _, k := range n.kids {
+		if printing[n.op] && k.typ == "interval" {
+			k.castTo("text")
 		}
 	}
 	switch {
@@ -121,7 +130,9 @@ func (w *writer) concat(n *node) {
 }
 
 // castsToDate reports whether a call of date is PostgreSQL's cast, and not SQLite's function.
-func castsToDate(n *node) bool { return len(n.kids) == 1 && n.kids[0].typ.isTime() }
+func castsToDate(n *node) bool {
+	return len(n.kids) == 1 && (n.kids[0].typ.isTime() || n.kids[0].typ == unknown)
+}
 
 // identifierOf writes the name of a function, with quotes where it needs them.
 func identifierOf(name string) string {

@@ -35,7 +35,7 @@ func (w *writer) operator(n *node) {
 				w.put(" || ")
 			}
 			switch {
-			case k.typ.isTime():
+			case k.typ.isTime() || k.typ == "interval":
 				w.asText(k)
 			case k.kind == operator && len(k.kids) == 2 && powers[k.op] >= powerAdd:
 				w.wrap(k, "(%)")

@@ -76,6 +76,12 @@ func (w *writer) epoch(n *node, t Type) {
 
 // timeArithmetic writes + and - of times and intervals. An interval is a number of seconds.
 func (w *writer) timeArithmetic(n, a, b *node) {
+	if !hasTimeOperator(a.typ, n.op, b.typ) {
+		w.refuse(n, "the operator "+n.op+" is not supported for these types: subtract two times, or add or subtract an interval")
+	}
+	if a.typ.isInteger() && b.typ == "date" {
+		a, b = b, a
+	}
 	switch {
 	case a.typ == "date" && b.typ == "date" && n.op == "-":
 		w.put("CAST(julianday(")
@@ -99,7 +105,11 @@ func (w *writer) timeArithmetic(n, a, b *node) {
 		w.put("date(")
 		w.node(a)
 		w.put(", ", map[string]string{"-": "-", "+": ""}[n.op], "(")
-		w.node(b)
+		if b.typ.isNumber() {
+			w.node(b)
+		} else {
+			w.as(b, "int4", true)
+		}
 		w.put(") || ' days')")
 	case n.typ.isTime() && a.typ == "interval":
 		w.move(b, a, 1)
@@ -116,6 +126,19 @@ func (w *writer) timeArithmetic(n, a, b *node) {
 		w.as(b, right, true)
 		w.put(")")
 	}
+}
+
+// hasTimeOperator reports whether an arithmetic operator applies to two types, of which one is a time or an interval.
+func hasTimeOperator(a Type, op string, b Type) bool {
+	switch {
+	case a.isTime() && b.isTime():
+		return op == "-"
+	case b.isTime(), a == "date" && b == "time":
+		return op == "+"
+	case a.isTime():
+		return op == "+" || op == "-"
+	}
+	return true
 }
 
 // clockType returns the type in which to compute with times: timestamp if none of them is an instant.

@@ -1,5 +1,7 @@
 package pgsql
 
+import "time"
+
 // expression finds the type of an expression, and the columns in it.
 func (r *resolver) expression(n *node, sc *scope) {
 	if n.kind == queryNode {
@@ -124,9 +126,25 @@ func widen(nodes []*node) {
 	t := common(nodes)
 	for _, k := range nodes {
 		if k.kind != queryNode && k.typ.widensTo(t) {
-			narrow := *k
-			*k = node{kind: cast, from: k.from, to: k.to, typ: t, kids: []*node{&narrow}}
+			k.castTo(t)
 		}
+	}
+}
+
+// castTo replaces an expression with its cast to a type.
+func (n *node) castTo(t Type) {
+	operand := *n
+	*n = node{kind: cast, from: n.from, to: n.to, typ: t, kids: []*node{&operand}}
+}
+
+// expectTime casts a string that spells a time to t, if that is a type of times.
+func (r *resolver) expectTime(n *node, t Type) {
+	value := inner(n)
+	if !t.isTime() || value.kind != literal || value.typ != unknown {
+		return
+	}
+	if _, ok := ParseTime(r.tokens[value.from].text, t, time.UTC); ok {
+		n.castTo(t)
 	}
 }
 
@@ -190,7 +208,13 @@ func (r *resolver) operatorType(n *node) Type {
 }
 
 func (r *resolver) arithmetic(op string, a, b *node) Type {
+	if op == "-" {
+		r.expectTime(a, b.typ)
+		r.expectTime(b, a.typ)
+	}
 	switch {
+	case a.typ.isInteger() && b.typ == "date":
+		return "date"
 	case a.typ == "interval" && b.typ.isTime(), a.typ.isTime() && b.typ == "interval":
 		t := a.typ
 		if a.typ == "interval" {
