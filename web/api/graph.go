@@ -40,7 +40,7 @@ func (a *API) graphNow(ctx context.Context, e *entry) (Graph, error) {
 		if err := a.addTotals(ctx, &g, id); err != nil {
 			return g, err
 		}
-		if err := a.addWrittenRows(ctx, &g, e); err != nil {
+		if err := a.addReportedRows(ctx, &g, e); err != nil {
 			return g, err
 		}
 	}

@@ -97,8 +97,36 @@ func (e *entry) sourceTables() map[string][]string {
 	return out
 }
 
-// addWrittenRows gives the sinks of an ended job the counts of its report. Its tasks also count rows that were rolled back or repeated.
-func (a *API) addWrittenRows(ctx context.Context, g *Graph, e *entry) error {
+// rowsRead returns the rows that the source of a pipeline has read, if the report tells.
+func rowsRead(r *report.Report, pipeline int, sources map[string][]string) (rows int64, known bool) {
+	read := map[string]int64{} // several sinks may get the same rows
+	sinks := map[string]bool{}
+	ambiguous := false
+	for _, t := range r.Tables {
+		if t.Pipeline != pipeline {
+			continue
+		}
+		sinks[t.Sink] = true
+		table := t.Table
+		if from := sources[table]; len(from) == 1 {
+			table = from[0]
+		} else {
+			ambiguous = true
+		}
+		read[table] = max(read[table], t.Read)
+	}
+	if ambiguous && len(sinks) > 1 {
+		return 0, false
+	}
+	for _, n := range read {
+		rows += n
+	}
+	return rows, len(read) > 0
+}
+
+// addReportedRows gives the sources and sinks of an ended job the counts of its report. Its tasks also count rows that were rolled
+// back or repeated.
+func (a *API) addReportedRows(ctx context.Context, g *Graph, e *entry) error {
 	runNo, err := a.lastRunNo(ctx, e)
 	if err != nil {
 		return err
@@ -115,8 +143,13 @@ func (a *API) addWrittenRows(ctx context.Context, g *Graph, e *entry) error {
 	for _, v := range e.dag.Vertices {
 		names[v.ID] = v.Name
 	}
+	sources := e.sourceTables()
 	for _, p := range g.Pipelines {
+		read, known := rowsRead(r, p.PipelineID, sources)
 		for i, v := range p.Vertices {
+			if known && v.Kind == "source" {
+				p.Vertices[i].RowsOut = read
+			}
 			if n, reported := written[names[v.VertexID]]; reported {
 				p.Vertices[i].RowsOut = n
 			}
