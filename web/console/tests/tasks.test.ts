@@ -120,6 +120,8 @@ test('one cursor column for many tables and a rate limit apply to runs, and surv
   await chooseTarget(page, target.name, 'public')
   expect(await page.getByLabel(/^Target.*v1\.notes/).inputValue()).toBe('v1.notes')
   await next(page)
+  await field('Rows per second').pressSequentially('10k')
+  await page.getByText('Enter a whole number of up to 9 digits').waitFor()
   await field('Rows per second').fill('50')
   await next(page)
   await page.getByText('At most 50 rows per second').waitFor()

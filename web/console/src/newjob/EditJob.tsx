@@ -66,6 +66,7 @@ export function EditJob(props: Props) {
   const navigate = useNavigate()
   const { job, change, trigger, setTrigger, settings, unsaved, onlyTrigger, summary } = useEdit(props)
   const step = useStep(allSteps, 'tables')
+  const [invalidRate, setInvalidRate] = useState(false)
   const guard = useLeaveGuard(unsaved)
   const base: JobFile = { text: saved.text, format: saved.format, saved: name }
   const source = useSystem(job.source)
@@ -107,7 +108,8 @@ export function EditJob(props: Props) {
   const layouts = { source: undefined, tables: 'shaping', target: undefined, trigger: undefined, review: 'planning' } as const
   const notContinuous = saved.job_mode === 'STREAMING' ? undefined : t('notStreaming')
   const setRetries = locked.includes('retries') ? undefined : (retries?: number) => change({ retries })
-  const rate = <RateField job={job} change={change} locked={locked.includes('rate_limit')} />
+  const rate = <RateField job={job} change={change} setInvalid={setInvalidRate} locked={locked.includes('rate_limit')} />
+  const savesTrigger = onlyTrigger && !invalidRate
   const backToTables = () => void navigate(stepLink('tables'))
   return (
     <Flow layout={layouts[step]} header={header}>
@@ -124,10 +126,10 @@ export function EditJob(props: Props) {
         <FlowBody title={t('reviewChanges')}>{drafted.error ? <Problems outcomes={problems} drafted={drafted} /> : <Bones lines={6} />}</FlowBody>
       )}
       {file && <ReviewChanges {...{ name, version, file, settings }} requireReady back={backToTables} done={guard.allow} />}
-      {!file && onlyTrigger && <SaveTrigger name={name} changed={settings} back={discard} done={guard.allow} />}
-      {!file && !onlyTrigger && (
+      {!file && savesTrigger && <SaveTrigger name={name} changed={settings} back={discard} done={guard.allow} />}
+      {!file && !savesTrigger && (
         <FlowFooter back={discard} status={blocked ? obstacle : summary}>
-          <NextButton ready={unsaved && !blocked && step !== 'review'} onClick={() => void navigate(stepLink('review'))}>
+          <NextButton ready={unsaved && !blocked && !invalidRate && step !== 'review'} onClick={() => void navigate(stepLink('review'))}>
             {t('reviewChanges')}
           </NextButton>
         </FlowFooter>

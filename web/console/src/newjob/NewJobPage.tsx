@@ -93,6 +93,7 @@ function NewJob() {
   const { job, change, trigger, setTrigger, upload, begin, steps, reachable, reach } = useChoices()
   const step = useStep(reachable, 'source')
   const [showsFile, setShowsFile] = useState(false)
+  const [invalidRate, setInvalidRate] = useState(false)
   const guard = useLeaveGuard(job.tables.length > 0 || !!upload)
   const source = useSystem(upload ? '' : job.source)
   const place = placeIn(useSystem(job.target), source)
@@ -104,7 +105,7 @@ function NewJob() {
 
   const at = steps.indexOf(step)
   const lacksUpstream = step === 'trigger' && trigger.trigger === 'after' && !trigger.after
-  const ready = step === 'tables' ? selection.ready : isReady(drafted.readiness, job.target) && !lacksUpstream
+  const ready = step === 'tables' ? selection.ready : isReady(drafted.readiness, job.target) && !lacksUpstream && !invalidRate
   const go = (next: StepName) => {
     reach(next)
     void navigate(stepLink(next))
@@ -147,7 +148,7 @@ function NewJob() {
           notContinuous={source?.follows ? undefined : t('cannotFollow', { source: job.source })}
           retries={job.retries}
           setRetries={retries => change({ retries })}
-          rate={<RateField job={job} change={change} />}
+          rate={<RateField job={job} change={change} setInvalid={setInvalidRate} />}
         >
           <TriggerChecks job={job} drafted={drafted} />
         </TriggerStep>

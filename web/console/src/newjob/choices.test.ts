@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 
 import type { Guided, Readiness, TargetState } from '../api/client'
 import { countChanges } from './changes'
+import { parseRate } from './rate'
 import { asChosen, askedTargets, existingRows, isReady, rowsOf, splitTarget } from './targets'
 
 const job: Guided = { name: 'copy', source: 'crm', target: 'dw', tables: ['crm.public.a', 'crm.public.b'] }
@@ -50,4 +51,9 @@ test('an error of a target blocks a planned job, and a warning does not', () => 
 test('a dot inside the name of a table does not end its schema', () => {
   for (const name of ['dw.v1.orders', 'dw."v1.orders"']) expect(splitTarget(job, target('public."v1.orders"', name))).toEqual(['dw.', 'v1.orders'])
   expect(splitTarget(job, target('erp.orders', 'dw.erp_orders'))).toEqual(['dw.', 'erp_orders'])
+})
+
+test('a rate limit is a whole number or invalid', () => {
+  expect(['', '0', ' 200 '].map(parseRate)).toEqual([0, 0, 200])
+  for (const text of ['10k', '1.5', '-5', '1,000', '1e3', '1234567890']) expect(parseRate(text), text).toBeUndefined()
 })

@@ -302,6 +302,7 @@ export default {
   rateLimit: 'Rate limit',
   rowsPerSecond: 'Rows per second',
   rateHint: 'For each reader. A limited job has one, unless its file sets parallelism',
+  rateInvalid: 'Enter a whole number of up to 9 digits, such as 10000',
   rateInFile: 'Set read_limit.rows_per_second in the job file',
   rateOf_one: 'At most {{count}} row per second',
   rateOf_other: 'At most {{count}} rows per second',

@@ -276,6 +276,7 @@ export default {
   rateLimit: '限速',
   rowsPerSecond: '每秒行数',
   rateHint: '按每个读取任务计。除非作业文件另设并行度，限速的作业只有一个读取任务',
+  rateInvalid: '请输入不超过 9 位的整数，例如 10000',
   rateInFile: '请在作业文件中设置 read_limit.rows_per_second',
   rateOf_other: '每秒最多 {{count}} 行',
 } satisfies Chinese<typeof en>

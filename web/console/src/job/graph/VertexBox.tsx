@@ -67,7 +67,7 @@ function Rate({ vertex, live }: { vertex: Vertex; live: boolean }) {
   const t = useText()
   const format = useFormat()
   if (live) return <span className="v-rate live">{t('perSecond', { rate: format.compact(vertex.rows_per_s) })}</span>
-  const rows = vertex.rows_out || vertex.rows_in
+  const rows = vertex.rows_out
   return <span className="v-rate">{t('rows', { rows: format.compact(rows), count: rows })}</span>
 }
 

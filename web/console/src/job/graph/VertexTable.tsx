@@ -42,7 +42,7 @@ export function VertexTable({ graph }: { graph: Graph }) {
       },
       live
         ? { id: 'rate', title: t('rowsPerSTitle'), className: 'right', cell: r => <span className="live">{format.compact(r.vertex.rows_per_s)}</span> }
-        : { id: 'rows', title: t('rowsTitle'), className: 'right', cell: r => format.number(r.vertex.rows_out || r.vertex.rows_in) },
+        : { id: 'rows', title: t('rowsTitle'), className: 'right', cell: r => format.number(r.vertex.rows_out) },
       {
         id: 'queue',
         title: t('inputQueue'),

@@ -1,7 +1,7 @@
 import './report.css'
 
 import { CheckIcon, PlusIcon } from 'lucide-react'
-import { useState } from 'react'
+import { useEffect, useState } from 'react'
 import { useNavigate } from 'react-router'
 
 import type { JobDetails, ReportSummary, Tables, TableStats } from '../../api/client'
@@ -41,6 +41,12 @@ export default function ReportTab({ job }: { job: JobDetails }) {
   const tables = useGet('/jobs/{job}/tables', { params: { path, query: { limit: '3' } } }, { every })
   const query = { q: search, lines: String(expanded ? 0 : firstLines) }
   const report = useGet('/jobs/{job}/report/summary', { params: { path, query } }, { every })
+  const refetchTables = tables.refetch
+  const refetchReport = report.refetch
+  // The last counts of a running job must not pass for its result.
+  useEffect(() => {
+    if (job.finished_ms !== null) void Promise.all([refetchTables(), refetchReport()])
+  }, [job.finished_ms, refetchTables, refetchReport])
   if (!tables.data || !report.data) {
     const error = tables.error ?? report.error
     const retry = () => void Promise.all([tables.refetch(), report.refetch()])

@@ -145,7 +145,8 @@ export default {
   newTablesRenamed: '{{table}} has its own target name, which a new table could get too. Remove that name, or turn this off.',
   sharedCursorAsk: 'Set a cursor for selected tables…',
   sharedCursorTitle: 'Copy only changed rows',
-  sharedCursorEffect: 'Each run copies the rows in which this column has grown. Deleted rows are not detected.',
+  sharedCursorEffect:
+    'Each run copies the rows in which this column has grown. Deleted rows are not detected. A table without a key gets an updated row a second time.',
   sharedCursorDo_one: 'Set for {{count}} table',
   sharedCursorDo_other: 'Set for {{count}} tables',
   cursorIn_one: '{{column}} ({{count}} table)',

@@ -141,7 +141,7 @@ export default {
   newTablesRenamed: '{{table}} 单独指定了目标表名，新表可能与其重名。请去掉该名称，或关闭此选项。',
   sharedCursorAsk: '为所选表设置游标…',
   sharedCursorTitle: '仅同步变更数据',
-  sharedCursorEffect: '每次运行只同步该列的值有所增大的数据，无法发现已删除的数据。',
+  sharedCursorEffect: '每次运行只同步该列的值有所增大的数据，无法发现已删除的数据。对于没有主键的表，更新过的数据会再次写入，造成重复。',
   sharedCursorDo_other: '应用到 {{count}} 张表',
   cursorIn_other: '{{column}}（{{count}} 张表）',
   withoutCursor_other: '{{count}} 张表无法使用该列，保持不变：{{names}}',
