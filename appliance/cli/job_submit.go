@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -112,7 +113,12 @@ func (r *submission) runScripted(c *cobra.Command, t *terminal, p clusterTarget,
 		}
 	}
 	if !isFile {
-		return r.start(ctx, t, client, args[0])
+		err := r.start(ctx, t, client, args[0])
+		isMissingFile := errors.Is(err, state.ErrNotFound) && filepath.Ext(args[0]) != ""
+		if isMissingFile && !given("key") { // the form for files has this exit code
+			return coded{exitUsage, fmt.Errorf("--wait is for a job file that exists, or for a saved job: %w", err)}
+		}
+		return err
 	}
 	r.file = args[0]
 	return r.start(ctx, t, client, "")
