@@ -8,7 +8,7 @@ import { permissions } from './permissionList'
 // Where the routes of each permission begin. Viewers may use all others.
 const paths: Partial<Record<(typeof permissions)[number][0], string[]>> = {
   mayQuery: ['/sql'],
-  mayAct: ['/jobs', '/uploads'],
+  mayAct: ['/jobs', '/runs', '/uploads'],
   mayTest: ['/editor', '/connections/{name}/test', '/connections/{name}/catalog'],
   maySave: ['/saved-jobs', '/saved-job-actions', '/cleanups', '/alerts/rules'],
   mayConnect: ['/connections', '/alerts/channels', '/alerts/test'],
