@@ -94,7 +94,11 @@ func (c *committer) commitOnce(ctx context.Context, commit stagedCommit, inDoubt
 		if err != nil {
 			return err
 		}
-		c.done[note], _ = strconv.ParseInt(text, 10, 64) // it is empty before the first commit
+		newest, err := strconv.ParseInt(cmp.Or(text, "0"), 10, 64) // it is empty before the first commit
+		if err != nil {
+			return retry.Permanent(fmt.Errorf("read the number of the last commit: %w; start the job anew into an empty target", err))
+		}
+		c.done[note] = newest
 	}
 	if commit.checkpoint <= c.done[note] {
 		return nil
