@@ -60,6 +60,12 @@ type StagingCopier interface {
 	StagesByCopy()
 }
 
+// ExclusiveCopier is a Client whose store copies an object of any size on the condition that the key is free.
+type ExclusiveCopier interface {
+	// CopyNew returns storage.ErrExist if another object has the key. It may be repeated while the source is unchanged.
+	CopyNew(ctx context.Context, from, to string) error
+}
+
 // Multipart returns the Bucket.Object of a store with this client.
 func Multipart(c Client) func(key, writer string, create bool) Object {
 	return func(key, writer string, create bool) Object {
