@@ -5,8 +5,9 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"net/http"
 	"time"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/blob"
 
 	"seikan/engine/foundation/clock"
 	"seikan/storage"
@@ -14,45 +15,58 @@ import (
 )
 
 const (
-	copyStatusHeader = "X-Ms-Copy-Status"
-	copyPending      = "pending"
-	copySucceeded    = "success"
 	copyPollInterval = 250 * time.Millisecond
+	maxCopyStarts    = 4
 )
 
-var _ transfer.StagingCopier = uploader{}
+var (
+	_ transfer.StagingCopier   = uploader{}
+	_ transfer.ExclusiveCopier = uploader{}
+)
 
 // StagesByCopy implements transfer.StagingCopier.
 func (uploader) StagesByCopy() {}
 
 // CopyObject implements transfer.Copier.
+func (u uploader) CopyObject(ctx context.Context, from, to string) error {
+	return u.copy(ctx, from, transfer.Target{Key: to})
+}
+
+// CopyNew implements transfer.ExclusiveCopier.
+func (u uploader) CopyNew(ctx context.Context, from, to string) error {
+	return u.copy(ctx, from, transfer.Target{Key: to, Create: true})
+}
+
+// copy returns when the target is complete.
 //
 // Azure may copy in the background. The target is empty meanwhile, and stays so if the source is deleted. A late second copy could
 // thus destroy a committed file, so the target records its source, and a copy starts only if the target is still as it was seen.
-func (u uploader) CopyObject(ctx context.Context, from, to string) error {
+func (u uploader) copy(ctx context.Context, from string, to transfer.Target) error {
 	source, err := u.s.object(ctx, from)
 	if err != nil {
 		return err
 	}
-	origin := fmt.Sprintf("%x", sha256.Sum256([]byte(from+source.Get("ETag"))))
+	to.Writer = fmt.Sprintf("%x", sha256.Sum256([]byte(from+string(*source.ETag))))
 	for started := 0; ; {
-		target, err := u.s.properties(ctx, to)
-		isCopy := target.Get(writerHeader) == origin
+		target, err := u.s.properties(ctx, to.Key)
+		isCopy := metadataValue(target.Metadata, writerKey) == to.Writer
 		switch {
 		case err != nil:
-		case target.Get(copyStatusHeader) == copyPending:
+		case valueOf(target.CopyStatus) == blob.CopyStatusTypePending:
 			err = clock.Sleep(ctx, copyPollInterval)
-		case isCopy && isObject(target):
+		case isCopy && isObject(target.Metadata, target.CopyStatus):
 			return nil
 		case isCopy && started > 0:
-			failure := fmt.Errorf("the copy of %s did not finish: %s", from, target.Get("X-Ms-Copy-Status-Description"))
-			return errors.Join(failure, u.s.deleteBlob(ctx, to, unchanged(target)))
-		case started == attempts:
+			failure := fmt.Errorf("the copy of %s did not finish: %s", from, valueOf(target.CopyStatusDescription))
+			return errors.Join(failure, u.s.deleteBlob(ctx, to.Key, ifUnchanged(target.ETag)))
+		case to.Create && target.ETag != nil && !isCopy:
+			return storage.ErrExist
+		case started == maxCopyStarts:
 			return errors.New("another writer keeps changing the blob")
 		default:
 			started++
 			var finished bool
-			if finished, err = u.startCopy(ctx, from, to, origin, target); finished {
+			if finished, err = u.startCopy(ctx, from, to, ifUnchanged(target.ETag)); finished {
 				return nil
 			}
 		}
@@ -62,25 +76,15 @@ func (u uploader) CopyObject(ctx context.Context, from, to string) error {
 	}
 }
 
-// startCopy starts a copy, unless the target has changed since it had these properties.
-func (u uploader) startCopy(ctx context.Context, from, to, origin string, target http.Header) (finished bool, err error) {
-	header := unchanged(target)
-	header.Set("X-Ms-Copy-Source", u.s.address(from, nil))
-	header.Set(writerHeader, origin)
-	response, err := u.s.call(ctx, request{method: http.MethodPut, key: to, header: header})
+// startCopy starts a copy if the target meets the condition.
+func (u uploader) startCopy(ctx context.Context, from string, to transfer.Target, condition *blob.AccessConditions) (finished bool, err error) {
+	options := blob.StartCopyFromURLOptions{Metadata: metadataFor(to), AccessConditions: condition}
+	response, err := u.s.container.NewBlobClient(to.Key).StartCopyFromURL(ctx, u.s.container.NewBlobClient(from).URL(), &options)
 	switch {
 	case u.IsTaken(err):
 		return false, nil
 	case isMissing(err):
 		return false, storage.ErrNotExist
 	}
-	return response.Get(copyStatusHeader) == copySucceeded, err
-}
-
-// unchanged returns the condition that a blob still has these properties, or is still missing if they are nil.
-func unchanged(blob http.Header) http.Header {
-	if blob == nil {
-		return http.Header{"If-None-Match": {"*"}}
-	}
-	return http.Header{"If-Match": {blob.Get("ETag")}}
+	return valueOf(response.CopyStatus) == blob.CopyStatusTypeSuccess, err
 }

@@ -2,9 +2,11 @@ package azure
 
 import (
 	"context"
-	"net/http"
 	"slices"
 	"strings"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/blob"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/bloberror"
 
 	"seikan/storage/transfer"
 )
@@ -42,9 +44,9 @@ func (s *Store) DeleteKeys(ctx context.Context, names []string) error {
 }
 
 // deleteBlob leaves a directory that has files, and a blob that does not meet the condition.
-func (s *Store) deleteBlob(ctx context.Context, key string, condition http.Header) error {
-	_, err := s.call(ctx, request{method: http.MethodDelete, key: key, header: condition})
-	if isMissing(err) || slices.Contains([]string{"DirectoryIsNotEmpty", "DirectoryNotEmpty", "ConditionNotMet"}, codeOf(err)) {
+func (s *Store) deleteBlob(ctx context.Context, key string, condition *blob.AccessConditions) error {
+	_, err := s.container.NewBlobClient(key).Delete(ctx, &blob.DeleteOptions{AccessConditions: condition})
+	if isMissing(err) || slices.Contains([]bloberror.Code{"DirectoryIsNotEmpty", "DirectoryNotEmpty", bloberror.ConditionNotMet}, codeOf(err)) {
 		return nil
 	}
 	return err
@@ -53,12 +55,12 @@ func (s *Store) deleteBlob(ctx context.Context, key string, condition http.Heade
 // deleteFolder deletes what stands for a key with a final slash, but never a file that has the folder's name.
 func (s *Store) deleteFolder(ctx context.Context, key string) error {
 	name := strings.TrimSuffix(key, "/")
-	blob, err := s.properties(ctx, name)
+	found, err := s.properties(ctx, name)
 	if err != nil {
 		return err
 	}
-	if isFolder(blob) {
-		return s.deleteBlob(ctx, name, unchanged(blob))
+	if isFolder(found.Metadata) {
+		return s.deleteBlob(ctx, name, ifUnchanged(found.ETag))
 	}
 	page, _, err := s.listPage(ctx, transfer.Scan{Prefix: s.bucket.Name(key), Probe: true}, "")
 	if err != nil || len(page) == 0 || page[0].Name != s.bucket.Name(key) {

@@ -6,16 +6,19 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/bloberror"
+
+	"seikan/engine/foundation/retry"
 	"seikan/storage"
 	"seikan/storage/bearer"
 	"seikan/storage/transfer"
 )
 
-var errForeign = errors.New("unexpected response: the server may not be Azure Blob Storage")
+var errForeign = retry.Permanent(errors.New("unexpected response: the server may not be Azure Blob Storage"))
 
-func codeOf(err error) string {
+func codeOf(err error) bloberror.Code {
 	if refused, ok := errors.AsType[*transfer.ResponseError](err); ok {
-		return refused.Code
+		return bloberror.Code(refused.Code)
 	}
 	return ""
 }
@@ -23,7 +26,7 @@ func codeOf(err error) string {
 // isMissing reports whether a blob does not exist. The status alone may also be about the container, or come from another server.
 func isMissing(err error) bool {
 	switch codeOf(err) {
-	case "BlobNotFound", "PathNotFound", "CannotVerifyCopySource":
+	case bloberror.BlobNotFound, "PathNotFound", bloberror.CannotVerifyCopySource:
 		return transfer.StatusOf(err) == http.StatusNotFound
 	}
 	return false
@@ -34,6 +37,9 @@ func (s *Store) Fail(ctx context.Context, op, name string, err error) error {
 	if err == nil {
 		return nil
 	}
+	if isUnexpected(err) {
+		err = errForeign
+	}
 	e, complete := transfer.Failure(ctx, op, s.String(), name, err)
 	_, loginFailed := errors.AsType[*bearer.Error](err)
 	status, code := transfer.StatusOf(err), codeOf(err)
@@ -43,16 +49,17 @@ func (s *Store) Fail(ctx context.Context, op, name string, err error) error {
 		e.Err = storage.ErrNotExist
 	case loginFailed:
 		e.Hint = fmt.Sprintf("the %s cannot log in; %s", s.login.identity(), s.login.remedy)
-	case code == "AuthorizationPermissionMismatch":
+	case code == bloberror.AuthorizationPermissionMismatch:
 		e.Denied = true
 		e.Hint = fmt.Sprintf("the %s needs %s on container %s", s.login.identity(), s.permission(op), s.c.Container)
-	case status == http.StatusForbidden && s.c.Vended: // a hint would make the error permanent
-		e.Err = fmt.Errorf("the %s was refused: %w", s.login.identity(), e.Err)
+	case status == http.StatusForbidden && s.c.Vended:
+		e.Err = transfer.Transient(e.Err)
+		e.Hint = fmt.Sprintf("the %s was refused; the catalog issues a new one when the job restarts", s.login.identity())
 	case status == http.StatusForbidden || status == http.StatusUnauthorized:
 		e.Hint = fmt.Sprintf("the %s was refused; %s, and check that the account admits this network", s.login.identity(), s.login.remedy)
-	case code == "ContainerNotFound":
+	case code == bloberror.ContainerNotFound:
 		e.Hint = fmt.Sprintf("change %s or create the container %s at %s", KeyContainer, s.c.Container, s.c.Endpoint)
-	case errors.Is(err, errForeign) || (status != 0 && code == ""):
+	case errors.Is(err, errForeign) || (status != 0 && code == "" && !transfer.IsTransient(err)):
 		e.Hint = fmt.Sprintf("check that %s %s is Azure Blob Storage", KeyEndpoint, s.c.Endpoint)
 	case transfer.Unreachable(err) != "":
 		e.Hint = fmt.Sprintf("check %s and %s: %s: %s", KeyAccount, KeyEndpoint, s.c.Endpoint, transfer.Unreachable(err))

@@ -66,6 +66,7 @@ func (c Config) URL() string { return "az://" + c.Container }
 var (
 	accountName   = lazyregexp.New(`^[a-z0-9]{3,24}$`)
 	containerName = lazyregexp.New(`^\$?[a-z0-9][a-z0-9-]{1,61}[a-z0-9]$`)
+	workspaceName = lazyregexp.New(`^[\pL\pN_][\pL\pN_ .-]*$`)
 	domainName    = lazyregexp.New(`^[A-Za-z0-9][A-Za-z0-9.-]*$`)
 )
 
@@ -78,9 +79,13 @@ func Parse(given map[string]string, prefix string) (Config, *storage.Values) {
 		}
 		return v.String(key)
 	}
+	container, expected := containerName, "3 to 63 lowercase letters, digits and hyphens"
+	if v.String(KeyAccount) == "onelake" {
+		container, expected = workspaceName, "the name or the GUID of a workspace"
+	}
 	c := Config{
 		Account:   matching(KeyAccount, accountName, "3 to 24 lowercase letters and digits"),
-		Container: matching(KeyContainer, containerName, "3 to 63 lowercase letters, digits and hyphens"),
+		Container: matching(KeyContainer, container, expected),
 		Prefix:    strings.Trim(prefix, "/"),
 		credentials: credentials{
 			accountKey: v.String(KeyAccountKey),

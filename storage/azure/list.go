@@ -1,91 +1,66 @@
 package azure
 
 import (
+	"cmp"
 	"context"
-	"encoding/xml"
-	"net/http"
-	"net/url"
 	"slices"
 	"strings"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/container"
 
 	"seikan/storage"
 	"seikan/storage/transfer"
 )
 
-// A folder is an empty blob with the metadata hdi_isfolder. A hierarchical namespace shows all of its directories in this way, and
-// Azure's tools write such blobs in other accounts. Callers see the folder a as the key a/, as in S3.
-const folderHeader = "X-Ms-Meta-Hdi_isfolder"
-
-func isFolder(blob http.Header) bool { return strings.EqualFold(blob.Get(folderHeader), "true") }
-
-// listing is a response of List Blobs.
-type listing struct {
-	XMLName    xml.Name `xml:"EnumerationResults"`
-	Blobs      []listed `xml:"Blobs>Blob"`
-	Prefixes   []listed `xml:"Blobs>BlobPrefix"`
-	NextMarker string
-}
-
-type listed struct {
-	Name struct {
-		Text    string `xml:",chardata"`
-		Encoded bool   `xml:",attr"` // because XML cannot hold one of its characters
+// listSegment requests one page of blobs and, for in.Folders, of prefixes.
+func (s *Store) listSegment(ctx context.Context, in transfer.Scan, marker string) (*container.BlobHierarchyListSegment, *string, error) {
+	options := container.ListBlobsFlatOptions{Include: container.ListBlobsInclude{Metadata: true}}
+	if prefix := s.bucket.Root + in.Prefix; prefix != "" {
+		options.Prefix = &prefix
 	}
-	Length   string `xml:"Properties>Content-Length"`
-	Modified string `xml:"Properties>Last-Modified"`
-	ETag     string `xml:"Properties>Etag"`
-	Metadata struct {
-		Pairs []struct {
-			XMLName xml.Name
-			Value   string `xml:",chardata"`
-		} `xml:",any"`
+	if marker != "" {
+		options.Marker = &marker
 	}
-}
-
-func (l listed) key() (string, error) {
-	key := l.Name.Text
-	for _, pair := range l.Metadata.Pairs {
-		if strings.EqualFold(pair.XMLName.Local, "hdi_isfolder") && strings.EqualFold(pair.Value, "true") {
-			key = strings.TrimSuffix(key, "/") + "/"
-		}
+	if in.Probe {
+		options.MaxResults = new(int32(2))
 	}
-	if l.Name.Encoded {
-		return url.PathUnescape(key)
+	if in.Folders {
+		out, err := s.container.NewListBlobsHierarchyPager("/", new(container.ListBlobsHierarchyOptions(options))).NextPage(ctx)
+		return out.Segment, out.NextMarker, err
 	}
-	return key, nil
+	out, err := s.container.NewListBlobsFlatPager(&options).NextPage(ctx)
+	if out.Segment == nil {
+		return nil, nil, err
+	}
+	return &container.BlobHierarchyListSegment{BlobItems: out.Segment.BlobItems}, out.NextMarker, err
 }
 
 // listPage returns the entries from a marker on, and the next marker, which is "" at the end. Any page may be empty.
 func (s *Store) listPage(ctx context.Context, in transfer.Scan, marker string) (page []transfer.Entry, next string, err error) {
-	query := url.Values{"restype": {"container"}, "comp": {"list"}, "include": {"metadata"}}
-	if prefix := s.bucket.Root + in.Prefix; prefix != "" {
-		query.Set("prefix", prefix)
+	segment, nextMarker, err := s.listSegment(ctx, in, marker)
+	if err != nil || segment == nil {
+		return nil, "", cmp.Or(err, errForeign)
 	}
-	if marker != "" {
-		query.Set("marker", marker)
+	add := func(info storage.Info) {
+		isSubfolder := strings.HasSuffix(info.Name, "/") && info.Name != in.Prefix
+		page = append(page, transfer.Entry{Info: info, Folder: in.Folders && isSubfolder})
 	}
-	if in.Folders {
-		query.Set("delimiter", "/")
-	}
-	if in.Probe {
-		query.Set("maxresults", "2")
-	}
-	var out listing
-	if _, err := s.call(ctx, request{method: http.MethodGet, query: query, result: &out}); err != nil {
-		return nil, "", err
-	}
-	for i, item := range slices.Concat(out.Blobs, out.Prefixes) {
-		key, err := item.key()
-		info := storage.Info{Name: s.bucket.Name(key)}
-		if err == nil && i < len(out.Blobs) {
-			info, err = describe(info.Name, item.Length, item.Modified, item.ETag)
+	for _, item := range segment.BlobItems {
+		key := valueOf(item.Name)
+		if isFolder(item.Metadata) {
+			key = strings.TrimSuffix(key, "/") + "/"
 		}
+		listed := valueOf(item.Properties)
+		info, err := describe(s.bucket.Name(key), listed.ContentLength, listed.LastModified, listed.ETag)
 		if err != nil {
 			return nil, "", err
 		}
-		page = append(page, transfer.Entry{Info: info, Folder: in.Folders && strings.HasSuffix(key, "/") && info.Name != in.Prefix})
+		add(info)
 	}
-	return page, out.NextMarker, nil
+	for _, prefix := range segment.BlobPrefixes {
+		add(storage.Info{Name: s.bucket.Name(valueOf(prefix.Name))})
+	}
+	return page, valueOf(nextMarker), nil
 }
 
 // Scan implements transfer.Scanner. Except in a probe, folders come in the last page, because only empty ones can be deleted.
@@ -114,7 +89,7 @@ func (s *Store) Scan(ctx context.Context, in transfer.Scan, do func([]transfer.E
 		if err != nil {
 			return s.Fail(ctx, "stat", name, err)
 		}
-		if isFolder(blob) {
+		if isFolder(blob.Metadata) {
 			folders = append(folders, transfer.Entry{Info: storage.Info{Name: in.Prefix}})
 		}
 	}

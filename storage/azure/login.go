@@ -2,7 +2,6 @@ package azure
 
 import (
 	"cmp"
-	"encoding/base64"
 	"errors"
 	"fmt"
 	"net/http"
@@ -10,6 +9,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/container"
 
 	"seikan/engine/foundation/cloud"
 	"seikan/engine/foundation/lazyregexp"
@@ -24,9 +25,10 @@ type credentials struct {
 	accountKey, sas           string
 	tenant, client, authority string
 	secret                    string
-	identity                  string // Managed or Workload
-	tokenFile                 string // of Workload
-	service, serviceSecret    string // of Managed: the URL of the metadata service, and what App Service requires
+	identity                  string        // Managed or Workload
+	tokenFile                 string        // of Workload
+	services                  tokenServices // of Managed
+	mayUseCLI                 bool          // az login replaces a missing managed identity
 }
 
 func (c credentials) hasSecret() bool { return c.accountKey != "" || c.sas != "" || c.secret != "" }
@@ -75,7 +77,8 @@ func (c credentials) ofMachine(account string) credentials {
 		c.identity = Workload
 	default:
 		c.identity = Managed
-		c.service, c.serviceSecret = metadataService()
+		c.services = tokenServicesOfMachine()
+		c.mayUseCLI = anyWay && c.client == "" && !cloud.Current().OnNode
 	}
 	return c
 }
@@ -119,22 +122,21 @@ func loginOf(c Config) (login, error) {
 
 // login authorizes requests by one of key, sas and tokens.
 type login struct {
-	name    string
-	remedy  string // if the login is refused
-	account string
-	key     []byte
-	sas     url.Values
-	tokens  *bearer.Source
+	name   string
+	remedy string // if the login is refused
+	key    *container.SharedKeyCredential
+	sas    url.Values
+	tokens *bearer.Source
 }
 
 func (c credentials) login(account string) (login, error) {
 	switch {
 	case c.accountKey != "":
-		key, err := base64.StdEncoding.DecodeString(c.accountKey)
+		key, err := container.NewSharedKeyCredential(account, c.accountKey)
 		if err != nil {
 			return login{}, errors.New("the account key is not in Base64; copy it from the account's access keys")
 		}
-		return login{name: "Azure key of account " + account, account: account, key: key,
+		return login{name: "Azure key of account " + account, key: key,
 			remedy: "check " + KeyAccountKey + " and the clock of this machine"}, nil
 	case c.sas != "":
 		sas, err := url.ParseQuery(strings.ReplaceAll(c.sas[strings.IndexByte(c.sas, '?')+1:], "+", "%2B"))
@@ -147,8 +149,11 @@ func (c credentials) login(account string) (login, error) {
 		}
 		return login{name: name, sas: sas, remedy: "renew " + KeySAS}, nil
 	case c.identity == Managed:
-		return login{name: "Azure managed identity", tokens: bearer.For(c, c.askMetadata),
-			remedy: fmt.Sprintf("assign an identity to the machine, or set %s, %s or AZURE_STORAGE_KEY", KeyAccountKey, KeySAS)}, nil
+		remedy := fmt.Sprintf("assign an identity to the machine, or set %s, %s or AZURE_STORAGE_KEY", KeyAccountKey, KeySAS)
+		if c.mayUseCLI {
+			remedy = "run az login, " + remedy
+		}
+		return login{name: managedName, tokens: bearer.For(c, c.machineLogin()), remedy: remedy}, nil
 	case c.tenant == "" || c.client == "":
 		return login{}, errors.New("AZURE_TENANT_ID or AZURE_CLIENT_ID is not set")
 	case c.identity == Workload:
@@ -162,13 +167,10 @@ func (c credentials) login(account string) (login, error) {
 // identity is the login's name for users.
 func (l login) identity() string { return l.tokens.Describe(l.name) }
 
-// authorize signs a complete request. A SAS is already in its URL.
+// authorize adds the token to a request, and reports the identity. The library signs with a key, and a SAS is in the URL.
 func (l login) authorize(r *http.Request) (err error) {
-	switch {
-	case l.tokens != nil:
+	if l.tokens != nil {
 		err = l.tokens.Authorize(r)
-	case l.key != nil:
-		sign(r, l.account, l.key)
 	}
 	cloud.Report(r.Context(), l.identity())
 	return err

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -127,6 +128,52 @@ func TestANodeLendsItsIdentityOnlyWithinItsPolicy(t *testing.T) {
 		"a.b.windows.net": false} {
 		if blobHost.MatchString(host) != want {
 			t.Errorf("%s is of the cloud: %v", host, !want)
+		}
+	}
+}
+
+func TestLoginsOutlastABusyTokenService(t *testing.T) {
+	for name, statuses := range map[string][]int{"managed identity": {404, 410, 429, 500}, "service principal": {429, 503}} {
+		tokens := blobs.NewTokens(t)
+		blobs.Isolate(t, tokens.URL)
+		tokens.Fail(statuses...)
+		var keys []string
+		if name == "service principal" {
+			keys = principal(tokens, blobs.Secret)
+		}
+		put(t, connect(t, keyless(blobs.SharedAzure(t).WithTokens(t, tokens)), keys...), name)
+	}
+}
+
+func TestTheAzureCLIComesLastAndNeverOnANode(t *testing.T) {
+	const script = "#!/bin/sh\n" + `echo '{"accessToken": "of-the-user", "expires_on": 7258118400}'`
+	bin := t.TempDir()
+	must(t, os.WriteFile(filepath.Join(bin, "az"), []byte(script), 0o700))
+	t.Setenv("PATH", bin)
+	direct := blobs.SharedAzure(t)
+	a := direct.Behind(t, direct.Forward)
+	const cli = "Azure user of az login"
+	for _, c := range []struct {
+		name     string
+		statuses []int // of the metadata service
+		onNode   bool
+		keys     []string
+		want     string
+	}{
+		{"a machine with an identity", []int{500}, false, nil, managedName + " " + blobs.Client},
+		{"a machine without one", []int{400}, false, nil, cli},
+		{"a job that names its login", []int{400}, false, []string{KeyIdentity, Managed}, managedName},
+		{"a node", []int{400}, true, nil, managedName},
+	} {
+		tokens := blobs.NewTokens(t)
+		blobs.Isolate(t, tokens.URL)
+		tokens.Fail(c.statuses...)
+		host := strings.Split(a.Endpoint, "/")[2]
+		t.Cleanup(cloud.Enforce(cloud.Policy{OnNode: c.onNode, Endpoints: []string{host}}))
+		s := connect(t, keyless(a), c.keys...)
+		err := storagetest.WriteOnce(t.Context(), s)
+		if got := s.login.identity(); got != c.want || (err != nil) != (c.want == managedName) {
+			t.Errorf("%s logs in as %q, want %q; error %v", c.name, got, c.want, err)
 		}
 	}
 }

@@ -1,6 +1,6 @@
 // Package azure stores objects as block blobs in a container of Azure Blob Storage, with or without a hierarchical namespace.
 //
-// Start with Store. The URL of a request must never reach an error, because it may contain a SAS.
+// Start with Store, which uses Microsoft's azblob and azidentity. The URL of a request must never reach an error, because it may contain a SAS.
 package azure
 
 import (
@@ -8,8 +8,11 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"strconv"
 	"strings"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/blob"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/container"
 
 	"seikan/storage"
 	"seikan/storage/transfer"
@@ -20,6 +23,8 @@ type Store struct {
 	c         Config
 	login     login
 	transport *http.Transport
+	container *container.Client
+	retrier   transfer.Retrier
 	bucket    transfer.Bucket
 }
 
@@ -29,7 +34,10 @@ func Open(_ context.Context, c Config) (*Store, error) {
 	s.bucket = transfer.Bucket{Root: transfer.RootOf(c.Prefix), PartSize: transfer.PartSize, MaxParts: maxBlocks,
 		Stat: s.Stat, Fail: s.Fail, Object: transfer.Multipart(uploader{s})}
 	var err error
-	if s.login, err = loginOf(c); err != nil {
+	if s.login, err = loginOf(c); err == nil {
+		s.container, err = s.newClient()
+	}
+	if err != nil {
 		return nil, &storage.Error{Op: "open", Path: s.String(), Err: err}
 	}
 	return s, nil
@@ -48,19 +56,19 @@ func (s *Store) Create(ctx context.Context, name string, r io.Reader) (storage.I
 // Get implements storage.Store.
 func (s *Store) Get(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error) {
 	return s.bucket.Read(ctx, name, offset, length, func(ctx context.Context, offset, length int64, etag string) (transfer.Body, error) {
-		return s.download(ctx, s.bucket.Root+name, transfer.Range(offset, length), etag)
+		return s.download(ctx, s.bucket.Root+name, offset, length, etag)
 	})
 }
 
-func (s *Store) download(ctx context.Context, key, byteRange, etag string) (transfer.Body, error) {
-	header := http.Header{}
-	if byteRange != "" {
-		header.Set("X-Ms-Range", byteRange)
+func (s *Store) download(ctx context.Context, key string, offset, length int64, etag string) (transfer.Body, error) {
+	options := blob.DownloadStreamOptions{Range: blob.HTTPRange{Offset: offset}}
+	if offset+length > offset {
+		options.Range.Count = length
 	}
 	if etag != "" {
-		header.Set("If-Match", etag)
+		options.AccessConditions = ifUnchanged(new(azcore.ETag(etag)))
 	}
-	response, err := s.send(ctx, request{method: http.MethodGet, key: key, header: header})
+	response, err := s.container.NewBlobClient(key).DownloadStream(ctx, &options)
 	switch status := transfer.StatusOf(err); {
 	case status == http.StatusRequestedRangeNotSatisfiable:
 		_, err := s.object(ctx, key) // folders and unfinished copies are empty, too
@@ -69,17 +77,17 @@ func (s *Store) download(ctx context.Context, key, byteRange, etag string) (tran
 		return transfer.Body{}, transfer.Final{Err: err}
 	case err != nil:
 		return transfer.Body{}, err
-	case !isObject(response.Header):
+	case !isObject(response.Metadata, response.CopyStatus):
 		err = transfer.Final{Err: storage.ErrNotExist}
-	case response.ContentLength < 0:
+	case response.ContentLength == nil:
 		err = transfer.ErrNoLength
 	default:
-		err = transfer.CheckRange(byteRange, response.Header.Get("Content-Range"), response.ContentLength)
+		err = transfer.CheckRange(transfer.Range(offset, length), valueOf(response.ContentRange), *response.ContentLength)
 	}
 	if err != nil {
 		return transfer.Body{}, errors.Join(err, response.Body.Close())
 	}
-	return transfer.Body{ReadCloser: response.Body, Size: response.ContentLength, ETag: response.Header.Get("ETag")}, nil
+	return transfer.Body{ReadCloser: response.Body, Size: *response.ContentLength, ETag: string(valueOf(response.ETag))}, nil
 }
 
 // Stat implements storage.Store.
@@ -87,45 +95,12 @@ func (s *Store) Stat(ctx context.Context, name string) (storage.Info, error) {
 	if err := storage.CheckName(name); err != nil {
 		return storage.Info{}, s.Fail(ctx, "stat", name, err)
 	}
-	blob, err := s.object(ctx, s.bucket.Root+name)
+	found, err := s.object(ctx, s.bucket.Root+name)
 	if err != nil {
 		return storage.Info{}, s.Fail(ctx, "stat", name, err)
 	}
-	info, err := describe(name, blob.Get("Content-Length"), blob.Get("Last-Modified"), blob.Get("ETag"))
+	info, err := describe(name, found.ContentLength, found.LastModified, found.ETag)
 	return info, s.Fail(ctx, "stat", name, err)
-}
-
-func describe(name, length, modified, etag string) (storage.Info, error) {
-	size, sizeErr := strconv.ParseInt(length, 10, 64)
-	at, timeErr := http.ParseTime(modified)
-	if sizeErr != nil || timeErr != nil {
-		return storage.Info{}, errForeign
-	}
-	return storage.Info{Name: name, Size: size, ModTime: at, ETag: etag}, nil
-}
-
-// properties returns the headers of a blob, or nil if the blob does not exist.
-func (s *Store) properties(ctx context.Context, key string) (http.Header, error) {
-	blob, err := s.call(ctx, request{method: http.MethodHead, key: key})
-	if isMissing(err) {
-		return nil, nil
-	}
-	return blob, err
-}
-
-// object returns the headers of a blob that is an object, or else storage.ErrNotExist.
-func (s *Store) object(ctx context.Context, key string) (http.Header, error) {
-	blob, err := s.properties(ctx, key)
-	if err == nil && !isObject(blob) {
-		return nil, storage.ErrNotExist
-	}
-	return blob, err
-}
-
-// isObject reports whether a blob exists, and is neither a folder nor the empty target of an unfinished copy.
-func isObject(blob http.Header) bool {
-	status := blob.Get(copyStatusHeader)
-	return blob != nil && !isFolder(blob) && (status == "" || status == copySucceeded)
 }
 
 // Client implements transfer.Scanner.

@@ -25,6 +25,14 @@ func TestConformance(t *testing.T) {
 	storagetest.RunOnSlowServer(t, func(t *testing.T) storage.Store { return connect(t, blobs.SharedAzure(t).Keys()) })
 }
 
+func TestRetries(t *testing.T) {
+	t.Parallel()
+	a := blobs.SharedAzure(t)
+	storagetest.Retries(t, "http://"+a.Addr, func(t *testing.T, proxy string) storage.Store {
+		return connect(t, a.Keys(), KeyEndpoint, proxy+"/"+a.Account)
+	})
+}
+
 func TestWriteSurvivesLostResponse(t *testing.T) {
 	t.Parallel()
 	a := blobs.SharedAzure(t)
@@ -76,19 +84,20 @@ func TestOnlyOneOfTwoUploadsCreatesABlob(t *testing.T) {
 func TestSweepDeletesOnlyEmptyDirectoriesOfCheckpoints(t *testing.T) {
 	t.Parallel()
 	a := blobs.SharedAzure(t).WithHierarchy(t)
-	s := connect(t, a.Behind(t, func(w http.ResponseWriter, r *http.Request) {
+	paged := connect(t, a.Behind(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Query().Has("prefix") {
 			r.URL.RawQuery += "&maxresults=2"
 		}
 		a.Forward(w, r)
 	}).Keys())
-	paged := s.c.Endpoint
-	s.c.Endpoint = a.Endpoint
+	unpaged := paged.c
+	unpaged.Endpoint = a.Endpoint
+	s, err := Open(t.Context(), unpaged)
+	must(t, err)
 	put(t, s, "seikan/1/a/x", "seikan/2/y", "other/z")
 	must(t, errors.Join(s.Delete(t.Context(), "seikan/1/a/x", "other/z"), s.Sweep(t.Context())))
-	s.c.Endpoint = paged
 	var left []string
-	must(t, s.Scan(t.Context(), transfer.Scan{}, func(page []transfer.Entry) (bool, error) {
+	must(t, paged.Scan(t.Context(), transfer.Scan{}, func(page []transfer.Entry) (bool, error) {
 		for _, e := range page {
 			left = append(left, e.Name)
 		}
@@ -102,6 +111,11 @@ func TestSweepDeletesOnlyEmptyDirectoriesOfCheckpoints(t *testing.T) {
 // Azurite copies at once, so a proxy reports the states of a copy in the background.
 func TestBackgroundCopyIsAwaitedAndNeverRepeated(t *testing.T) {
 	t.Parallel()
+	const (
+		copyStatusHeader = "X-Ms-Copy-Status"
+		copyPending      = "pending"
+		copySucceeded    = "success"
+	)
 	for _, outcome := range []string{copySucceeded, "failed"} {
 		a := blobs.SharedAzure(t)
 		var copies, looks atomic.Int64
@@ -125,8 +139,32 @@ func TestBackgroundCopyIsAwaitedAndNeverRepeated(t *testing.T) {
 		}
 		target, statErr := s.properties(t.Context(), s.bucket.Root+"to")
 		must(t, statErr)
-		if succeeds := outcome == copySucceeded; (err == nil) != succeeds || (target != nil) != succeeds || copies.Load() != 1 {
+		if succeeds := outcome == copySucceeded; (err == nil) != succeeds || (target.ETag != nil) != succeeds || copies.Load() != 1 {
 			t.Errorf("%s: %d copies, target %v, error %v", outcome, copies.Load(), target, err)
+		}
+	}
+}
+
+func TestCopyNewTellsItsOwnCopyFromAnotherBlob(t *testing.T) {
+	t.Parallel()
+	s := connect(t, blobs.SharedAzure(t).Keys())
+	const odd = "a+b %2F?#ü"
+	put(t, s, odd, "other")
+	copyNew := func(from string) error {
+		return uploader{s}.CopyNew(t.Context(), s.bucket.Root+from, s.bucket.Root+"to")
+	}
+	must(t, errors.Join(copyNew(odd), copyNew(odd)))
+	err := copyNew("other")
+	if got, _ := storage.ReadAll(t.Context(), s, "to"); string(got) != odd || !errors.Is(err, storage.ErrExist) {
+		t.Errorf("the target has %q, and the error is %v", got, err)
+	}
+}
+
+func TestOnlyOneLakeHasWorkspacesAsContainers(t *testing.T) {
+	for authority, valid := range map[string]bool{"My_Workspace@onelake.dfs.fabric.microsoft.com": true,
+		"a?b@onelake.dfs.fabric.microsoft.com": false, "My_Workspace@account.dfs.core.windows.net": false} {
+		if _, v := Parse(Locate(authority), ""); (v.Errors() == nil) != valid {
+			t.Errorf("%s has the errors %v", authority, v.Errors())
 		}
 	}
 }

@@ -7,42 +7,42 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
-	"net/http"
-	"net/url"
 	"strings"
 	"time"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/blob"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/bloberror"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/blockblob"
 
 	"seikan/storage"
 	"seikan/storage/transfer"
 )
 
-const (
-	maxBlocks = 50_000
-	// writerHeader is transfer.WriterKey as a valid name of metadata.
-	writerHeader = "X-Ms-Meta-Seikanwriter"
-)
+const maxBlocks = 50_000
 
 // uploader implements transfer.Client with uncommitted blocks. Azure has no upload IDs, so an ID is a random prefix for the blocks,
 // a space, and the writer of the blob that existed at the start.
 type uploader struct{ s *Store }
 
-func headerFor(t transfer.Target) http.Header {
-	header := http.Header{writerHeader: {cmp.Or(t.Writer, rand.Text())}}
+func metadataFor(t transfer.Target) map[string]*string {
+	return map[string]*string{writerKey: new(cmp.Or(t.Writer, rand.Text()))}
+}
+
+func conditionFor(t transfer.Target) *blob.AccessConditions {
 	if t.Create {
-		header.Set("If-None-Match", "*")
+		return ifMissing()
 	}
-	return header
+	return nil
 }
 
 // PutObject implements transfer.Client.
 func (u uploader) PutObject(ctx context.Context, t transfer.Target, body []byte) error {
 	key, folder := strings.CutSuffix(t.Key, "/")
-	header := headerFor(t)
-	if folder {
-		header = http.Header{folderHeader: {"true"}, "If-None-Match": {"*"}} // it must not replace a file
+	options := blockblob.UploadOptions{Metadata: metadataFor(t), AccessConditions: conditionFor(t)}
+	if folder { // it must not replace a file
+		options = blockblob.UploadOptions{Metadata: map[string]*string{folderKey: new("true")}, AccessConditions: ifMissing()}
 	}
-	header.Set("X-Ms-Blob-Type", "BlockBlob")
-	_, err := u.s.call(ctx, request{method: http.MethodPut, key: key, header: header, body: body})
+	_, err := u.s.container.NewBlockBlobClient(key).Upload(ctx, newContent(body), &options)
 	if folder && u.IsTaken(err) {
 		return nil
 	}
@@ -51,25 +51,24 @@ func (u uploader) PutObject(ctx context.Context, t transfer.Target, body []byte)
 
 // CreateUpload implements transfer.Client.
 func (u uploader) CreateUpload(ctx context.Context, t transfer.Target) (string, error) {
-	blob, err := u.s.properties(ctx, t.Key)
+	found, err := u.s.properties(ctx, t.Key)
 	if err != nil {
 		return "", err
 	}
-	return rand.Text() + " " + blob.Get(writerHeader), nil
+	return rand.Text() + " " + metadataValue(found.Metadata, writerKey), nil
 }
 
 // UploadPart implements transfer.Client. It returns the ID of the block. All IDs of a blob must have the same length.
 func (u uploader) UploadPart(ctx context.Context, key, id string, n int, body []byte) (string, error) {
 	block := base64.StdEncoding.EncodeToString(fmt.Appendf(nil, "%.24s%06d", id, n))
-	_, err := u.s.call(ctx, request{method: http.MethodPut, key: key, query: url.Values{"comp": {"block"}, "blockid": {block}}, body: body})
+	_, err := u.s.container.NewBlockBlobClient(key).StageBlock(ctx, block, newContent(body), nil)
 	return block, err
 }
 
 // CompleteUpload implements transfer.Client.
 func (u uploader) CompleteUpload(ctx context.Context, t transfer.Target, id string, blocks []string) error {
-	list := `<?xml version="1.0" encoding="utf-8"?><BlockList><Latest>` + strings.Join(blocks, "</Latest><Latest>") + "</Latest></BlockList>"
-	query := url.Values{"comp": {"blocklist"}}
-	_, err := u.s.call(ctx, request{method: http.MethodPut, key: t.Key, query: query, header: headerFor(t), body: []byte(list)})
+	options := blockblob.CommitBlockListOptions{Metadata: metadataFor(t), AccessConditions: conditionFor(t)}
+	_, err := u.s.container.NewBlockBlobClient(t.Key).CommitBlockList(ctx, blocks, &options)
 	if !u.IsNoUpload(err) {
 		return err
 	}
@@ -95,18 +94,18 @@ func (uploader) Uploads(context.Context, string, func(key, id string, created ti
 
 // Writer implements transfer.Client.
 func (u uploader) Writer(ctx context.Context, key string) (string, error) {
-	blob, err := u.s.object(ctx, key)
-	return blob.Get(writerHeader), err
+	found, err := u.s.object(ctx, key)
+	return metadataValue(found.Metadata, writerKey), err
 }
 
 // IsTaken implements transfer.Client.
 func (uploader) IsTaken(err error) bool {
 	switch codeOf(err) {
-	case "BlobAlreadyExists", "PathAlreadyExists", "ConditionNotMet", "TargetConditionNotMet", "PendingCopyOperation":
+	case bloberror.BlobAlreadyExists, "PathAlreadyExists", bloberror.ConditionNotMet, bloberror.TargetConditionNotMet, bloberror.PendingCopyOperation:
 		return true
 	}
 	return errors.Is(err, storage.ErrExist)
 }
 
 // IsNoUpload implements transfer.Client.
-func (uploader) IsNoUpload(err error) bool { return codeOf(err) == "InvalidBlockList" }
+func (uploader) IsNoUpload(err error) bool { return codeOf(err) == bloberror.InvalidBlockList }

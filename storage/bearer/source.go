@@ -4,15 +4,16 @@
 package bearer
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"net"
 	"net/http"
 	"sync"
 	"time"
 
 	"golang.org/x/sync/singleflight"
 
+	"seikan/engine/foundation/retry"
 	"seikan/storage/transfer"
 )
 
@@ -25,12 +26,12 @@ const (
 
 // Token is the result of a login.
 type Token struct {
-	Value   string
-	Expires time.Time
-	Subject string // whom the token stands for, if only the login can tell
+	Value    string
+	Expires  time.Time
+	Identity string // the name for users, if only the login can tell
 }
 
-// Login asks for a new token.
+// Login asks for a new token. A Source calls it once at a time.
 type Login func(context.Context) (Token, error)
 
 // Error is a failed login.
@@ -42,8 +43,17 @@ type Error struct {
 // Error is the text for users.
 func (e *Error) Error() string { return "get a token: " + e.Err.Error() }
 
-// RetryableError tells the SDK of AWS whether to repeat the request.
-func (e *Error) RetryableError() bool { return e.Transient }
+// IsTransient tells a transfer.Retrier whether to repeat the request. Err is not unwrapped, because its status is not the store's.
+func (e *Error) IsTransient() bool { return e.Transient }
+
+// RetryableError keeps the SDK of AWS from repeating the request, too.
+func (e *Error) RetryableError() bool { return false }
+
+// firstLogin is the context key of IsFirstLogin.
+type firstLogin struct{}
+
+// IsFirstLogin reports whether the context is that of a Login whose identity has never had a token.
+func IsFirstLogin(ctx context.Context) bool { return ctx.Value(firstLogin{}) != nil }
 
 // Source has the current token of an identity. It is safe for concurrent use.
 type Source struct {
@@ -116,14 +126,13 @@ func (s *Source) record(token Token, err error) {
 		s.renewAt = token.Expires.Add(-min(renewEarly, time.Until(token.Expires)/2))
 	case time.Until(s.token.Expires) > failurePause: // the old token bridges the outage
 		s.renewAt = time.Now().Add(failurePause)
-	case errors.Is(err, errNoMetadata) && !hasWorked: // outside the cloud, each attempt would wait for its timeout
+	case errors.Is(err, ErrNoMetadata) && !hasWorked: // outside the cloud, each attempt would wait for its timeout
 		s.failure = &Error{Err: err}
 		s.renewAt = time.Now().Add(failurePause)
-	case transfer.StatusOf(err) != 0:
-		s.failure = &Error{Err: err, Transient: transfer.IsBusy(transfer.StatusOf(err))}
 	default:
-		_, unreachable := errors.AsType[*net.OpError](err)
-		s.failure = &Error{Err: err, Transient: hasWorked || unreachable}
+		wasRefused := transfer.StatusOf(err) != 0 && !errors.Is(err, ErrNoMetadata)
+		s.failure = &Error{Err: err, Transient: transfer.IsTransient(err) || (hasWorked && !wasRefused)}
+		s.renewAt = time.Now().Add(retry.Delay(err))
 	}
 }
 
@@ -136,15 +145,12 @@ func (s *Source) Refused(r *http.Request) {
 	}
 }
 
-// Describe adds the subject of the last token to the name of an identity. s may be nil.
+// Describe returns the identity of the last token, or else name. s may be nil.
 func (s *Source) Describe(name string) string {
 	if s == nil {
 		return name
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.token.Subject == "" {
-		return name
-	}
-	return name + " " + s.token.Subject
+	return cmp.Or(s.token.Identity, name)
 }

@@ -25,13 +25,13 @@ func TestTokensAreRenewedEarlyAndBridgeAnOutage(t *testing.T) {
 			failure error
 			want    string
 		}{
-			{0, errNoMetadata, "transient: false"},
+			{0, ErrNoMetadata, "transient: false"},
 			{0, nil, "transient: false"}, // without another wait
 			{time.Minute, nil, "Bearer 2"},
 			{50 * time.Minute, nil, "Bearer 2"},
 			{8 * time.Minute, nil, "Bearer 3"},
-			{58 * time.Minute, errNoMetadata, "Bearer 3"},
-			{3 * time.Minute, errNoMetadata, "transient: true"},
+			{58 * time.Minute, ErrNoMetadata, "Bearer 3"},
+			{3 * time.Minute, ErrNoMetadata, "transient: true"},
 			{0, &transfer.ResponseError{Status: 429}, "transient: true"},
 			{0, &transfer.ResponseError{Status: 401}, "transient: false"},
 			{0, nil, "Bearer 8"},

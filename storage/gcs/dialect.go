@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strings"
 
+	"seikan/engine/foundation/retry"
 	"seikan/storage"
 	"seikan/storage/bearer"
 	"seikan/storage/transfer"
@@ -53,9 +54,20 @@ func (d dialect) RoundTrip(original *http.Request) (*http.Response, error) {
 		d.login.tokens.Refused(r)
 		return nil, errors.Join(refusedToken{}, response.Body.Close())
 	}
+	if r.Method == http.MethodGet && isTranscoded(response) {
+		return nil, errors.Join(errTranscoded, response.Body.Close())
+	}
 	response.Header.Del("Location") // a redirect would take the token elsewhere
 	response.Header.Set(amazonPrefix+"Meta-"+transfer.WriterKey, response.Header.Get(googlePrefix+"Meta-"+transfer.WriterKey))
 	return response, nil
+}
+
+var errTranscoded = retry.Permanent(errors.New("the object is stored with Content-Encoding: gzip, so Google serves neither its size nor ranges"))
+
+// isTranscoded reports whether Google has decompressed an object for a response.
+func isTranscoded(response *http.Response) bool {
+	isCompressed := response.Header.Get(googlePrefix+"Stored-Content-Encoding") == "gzip"
+	return response.StatusCode == http.StatusOK && isCompressed && response.Header.Get("Content-Encoding") != "gzip"
 }
 
 // translate returns a request of S3 as one of Google, which ignores If-None-Match in writes.
@@ -87,6 +99,9 @@ type refusedToken struct{}
 
 func (refusedToken) Error() string { return "the token is invalid or has expired (HTTP 401)" }
 
+// IsPermanentError implements retry.PermanentError, for the case that new tokens are refused, too.
+func (refusedToken) IsPermanentError() {}
+
 // RetryableError is for the SDK.
 func (refusedToken) RetryableError() bool { return true }
 
@@ -107,11 +122,15 @@ func (d dialect) Explain(e *storage.Error, code string, status int) {
 	case loginFailed:
 		e.Err = failedLogin
 		e.Hint = fmt.Sprintf("the %s cannot log in; %s", d.login.identity(), d.login.remedy)
+	case errors.Is(e.Err, errTranscoded):
+		e.Err = errTranscoded
+		e.Hint = "run gcloud storage objects update --clear-content-encoding on it, and give it a name that ends in .gz"
 	case e.Denied:
 		e.Hint = fmt.Sprintf("the %s needs %s on bucket %s, as in the role Storage Object User",
 			d.login.identity(), cmp.Or(permissions[e.Op], "storage.objects.get"), d.c.Bucket)
-	case unauthorized && d.login.token != "": // without a hint, the job restarts, and its catalog issues a new token
-		e.Err = fmt.Errorf("the %s in %s was refused: %w", d.login.identity(), KeyToken, e.Err)
+	case unauthorized && d.login.token != "": // a job that restarts gets a new token from its catalog
+		e.Err = transfer.Transient(e.Err)
+		e.Hint = fmt.Sprintf("the %s was refused; %s", d.login.identity(), d.login.remedy)
 	case unauthorized || status == http.StatusForbidden:
 		e.Hint = fmt.Sprintf("the %s was refused; %s", d.login.identity(), d.login.remedy)
 	case code == "NoSuchBucket":

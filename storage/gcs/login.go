@@ -9,7 +9,9 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"time"
 
+	"cloud.google.com/go/compute/metadata"
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/google"
 
@@ -51,8 +53,7 @@ func loginOf(c Config) (login, error) {
 	if file := credentialFile(cmp.Or(c.KeyFile, defaultFile())); file != "" {
 		return login{name: "Google account", tokens: bearer.For(file, file.login), remedy: "check the credentials in " + string(file)}, nil
 	}
-	host := metadataHost(cmp.Or(os.Getenv("GCE_METADATA_HOST"), "169.254.169.254"))
-	return login{name: "Google service account of the machine", tokens: bearer.For(host, host.login),
+	return login{name: machineAccount, tokens: bearer.For(metadataHost(os.Getenv("GCE_METADATA_HOST")), askMetadata),
 		remedy: fmt.Sprintf("attach one, or set GOOGLE_APPLICATION_CREDENTIALS, %s or %s", KeyFile, KeyAccess)}, nil
 }
 
@@ -120,9 +121,6 @@ func SubjectTokenFiles(credentialFiles ...string) (paths []string) {
 	return paths
 }
 
-// tokenLike matches the tokens that the library may quote from a response or from a program's output.
-var tokenLike = lazyregexp.New(`[\w.-]{64,}`)
-
 // login reads the file each time, so that a rotated key takes effect.
 func (f credentialFile) login(ctx context.Context) (bearer.Token, error) {
 	content, facts, err := f.read()
@@ -133,55 +131,41 @@ func (f credentialFile) login(ctx context.Context) (bearer.Token, error) {
 	if facts.Type == google.ServiceAccount {
 		scope = "https://www.googleapis.com/auth/devstorage.full_control"
 	}
-	client := bearer.Client()
-	network := &watchedTransport{next: client.Transport}
-	client.Transport = network
-	ctx = context.WithValue(ctx, oauth2.HTTPClient, client)
+	var network bearer.Transport
+	ctx = context.WithValue(ctx, oauth2.HTTPClient, network.Client())
 	found, err := google.CredentialsFromJSONWithType(ctx, content, facts.Type, scope)
 	if err != nil {
 		return bearer.Token{}, err
 	}
 	subject := cmp.Or(facts.Email, "of "+string(f))
 	token, err := found.TokenSource.Token()
-	if err == nil {
-		return bearer.Token{Value: token.AccessToken, Expires: token.Expiry, Subject: subject}, nil
+	if err != nil {
+		return bearer.Token{}, fmt.Errorf("account %s: %w", subject, network.Explain(err))
 	}
-	if network.err != nil {
-		return bearer.Token{}, fmt.Errorf("account %s: %w", subject, network.err)
-	}
-	if refused, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
-		return bearer.Token{}, fmt.Errorf("account %s: %w", subject, bearer.Refusal(refused.Response.StatusCode, refused.Body, ""))
-	}
-	return bearer.Token{}, fmt.Errorf("account %s: %s", subject, transfer.Summarize(tokenLike.ReplaceAllString(err.Error(), "***")))
+	return bearer.Token{Value: token.AccessToken, Expires: token.Expiry, Identity: "Google account " + subject}, nil
 }
 
-// watchedTransport keeps the error of the last request, which the library passes on only as a text.
-type watchedTransport struct {
-	next http.RoundTripper
-	err  error
-}
+const machineAccount = "Google service account of the machine"
 
-// RoundTrip implements http.RoundTripper.
-func (w *watchedTransport) RoundTrip(r *http.Request) (response *http.Response, _ error) {
-	response, w.err = w.next.RoundTrip(r)
-	return response, w.err
-}
-
-// metadataHost has the tokens of Compute Engine, GKE and Cloud Run. The library's client would retry for long outside the cloud.
+// metadataHost is the key of the machine's tokens. The library reads the variable itself.
 type metadataHost string
 
-func (h metadataHost) login(ctx context.Context) (bearer.Token, error) {
-	account := "http://" + string(h) + "/computeMetadata/v1/instance/service-accounts/default/"
-	header := http.Header{"Metadata-Flavor": {"Google"}}
-	email, err := bearer.Metadata(ctx, account+"email", header)
+// askMetadata logs in on Compute Engine, GKE and Cloud Run. google.ComputeTokenSource would take neither a transport nor a deadline.
+func askMetadata(ctx context.Context) (bearer.Token, error) {
+	network := bearer.Transport{Metadata: true}
+	client := metadata.NewClient(network.Client())
+	email, err := client.EmailWithContext(ctx, "default")
 	if err != nil {
-		return bearer.Token{}, err
+		return bearer.Token{}, network.Explain(err)
 	}
-	body, err := bearer.Metadata(ctx, account+"token", header)
+	body, err := client.GetWithContext(ctx, "instance/service-accounts/default/token")
 	if err != nil {
-		return bearer.Token{}, err
+		return bearer.Token{}, network.Explain(err)
 	}
-	token, err := bearer.Parse(body)
-	token.Subject = "(" + transfer.Summarize(string(email)) + ")"
-	return token, err
+	var token oauth2.Token
+	if json.Unmarshal([]byte(body), &token) != nil || token.AccessToken == "" {
+		return bearer.Token{}, errors.New("the response has no access token")
+	}
+	return bearer.Token{Value: token.AccessToken, Expires: time.Now().Add(time.Duration(token.ExpiresIn) * time.Second),
+		Identity: machineAccount + " (" + transfer.Summarize(email) + ")"}, nil
 }

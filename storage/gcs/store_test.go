@@ -26,6 +26,14 @@ func TestConformance(t *testing.T) {
 	storagetest.RunOnSlowServer(t, func(t *testing.T) storage.Store { return connect(t, g.Keys()) })
 }
 
+func TestRetries(t *testing.T) {
+	t.Parallel()
+	g := blobs.SharedGoogle(t)
+	storagetest.Retries(t, g.URL, func(t *testing.T, proxy string) storage.Store {
+		return connect(t, g.Keys(), KeyEndpoint, proxy)
+	})
+}
+
 func TestWriteSurvivesLostResponse(t *testing.T) {
 	seeds.Variation(t)
 	t.Parallel()
@@ -61,6 +69,29 @@ func TestCreateHoldsForUploadsOrIsRefused(t *testing.T) {
 	}
 	if all, err := storage.All(t.Context(), s, ""); err != nil || len(all) != 1 || all[0].Size != int64(len("first")) {
 		t.Errorf("%+v, %v", all, err)
+	}
+}
+
+func TestLoginsOutlastABusyTokenService(t *testing.T) {
+	g := blobs.SharedGoogle(t)
+	blobs.Isolate(t, g.Tokens.URL)
+	for _, file := range []string{"", g.Tokens.KeyFile(t)} {
+		g.Tokens.Fail(429, 503)
+		_, err := connect(t, keyless(g), KeyFile, file).Put(t.Context(), "a", strings.NewReader("a"))
+		must(t, err)
+	}
+}
+
+func TestAnObjectThatGoogleDecompressesIsExplained(t *testing.T) {
+	t.Parallel()
+	server := blobs.Serve(t, func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("X-Goog-Stored-Content-Encoding", "gzip")
+		fmt.Fprint(w, "the whole object")
+	})
+	_, err := connect(t, map[string]string{KeyBucket: "b", KeyEndpoint: server, KeyToken: "t"}).Get(t.Context(), "a", 0, 5)
+	storagetest.CheckRefusal(t, err, []string{"--clear-content-encoding"})
+	if !transfer.IsPermanent(err) {
+		t.Errorf("%v is not permanent", err)
 	}
 }
 

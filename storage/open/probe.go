@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"seikan/storage"
+	"seikan/storage/transfer"
 )
 
 // ProbeTimeout limits a probe of a store that does not respond.
@@ -19,6 +20,9 @@ const ProbeTimeout = time.Minute
 
 // listPatience is how long a probe waits until a new object is listed: a busy Swift lists it later.
 const listPatience = 5 * time.Second
+
+// probeBudget is the time for retries. A node reports an outage and starts, instead of waiting for the end.
+const probeBudget = 2 * time.Second
 
 // ErrProbe is inside the error of a store that responds, but returns wrong data.
 var ErrProbe = errors.New("the storage does not return what was written")
@@ -30,6 +34,7 @@ var ErrProbe = errors.New("the storage does not return what was written")
 func Probe(ctx context.Context, s storage.Store) (ahead time.Duration, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, ProbeTimeout, fmt.Errorf("no response in %v", ProbeTimeout))
 	defer cancel()
+	ctx = transfer.WithBudget(ctx, probeBudget)
 	var b [8]byte
 	_, _ = rand.Read(b[:])
 	name := "seikan-probe/" + hex.EncodeToString(b[:])

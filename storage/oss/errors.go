@@ -10,6 +10,7 @@ import (
 
 	sdk "github.com/aliyun/alibabacloud-oss-go-sdk-v2/oss"
 
+	"seikan/engine/foundation/retry"
 	"seikan/storage"
 	"seikan/storage/transfer"
 )
@@ -24,6 +25,9 @@ func (e *apiError) Error() string {
 
 func (e *apiError) Unwrap() error { return e.ServiceError }
 
+// HTTPStatusCode is for transfer.StatusOf.
+func (e *apiError) HTTPStatusCode() int { return e.StatusCode }
+
 func refusal(err error) *sdk.ServiceError {
 	var e *sdk.ServiceError
 	if errors.As(err, &e) {
@@ -37,7 +41,7 @@ func codeOf(err error) string { return refusal(err).Code }
 // statusOf is the HTTP status of an error response, 0 for other errors.
 func statusOf(err error) int { return refusal(err).StatusCode }
 
-var errForeign = errors.New("unexpected response: the server may not support OSS")
+var errForeign = retry.Permanent(errors.New("unexpected response: the server may not support OSS"))
 
 // fail wraps an error with the operation and a hint. nil stays nil.
 func (s *Store) fail(ctx context.Context, op, name string, err error) error {
@@ -50,12 +54,15 @@ func (s *Store) fail(ctx context.Context, op, name string, err error) error {
 	}
 	r := refusal(err)
 	if r.StatusCode != 0 {
-		e.Err = &apiError{r}
+		e.Err = withStatus(r)
 	}
 	writing := op == "put" || op == "create"
 	if r.StatusCode == http.StatusNotFound && writing && !slices.Contains(goneCodes, r.Code) {
 		err = errForeign // OSS returns 404 for a write only with one of goneCodes
 		e.Err = fmt.Errorf("%w (HTTP %d)", err, r.StatusCode)
+	}
+	if errors.As(err, new(*sdk.DeserializationError)) && !transfer.IsTransient(err) {
+		e.Err = retry.Permanent(e.Err)
 	}
 	e.Hint = s.hint(r.Code, r.StatusCode, err)
 	e.Denied = r.Code == "AccessDenied"

@@ -28,7 +28,7 @@ func (s *Store) Scan(ctx context.Context, in transfer.Scan, do func([]transfer.E
 	}
 	for {
 		rctx, cancel := context.WithTimeout(ctx, transfer.RequestTimeout)
-		out, err := s.client.ListObjectsV2(rctx, request)
+		out, err := send(rctx, s, s.client.ListObjectsV2, request)
 		cancel()
 		if err != nil {
 			return s.fail(ctx, "list", in.Prefix, err)

@@ -3,13 +3,12 @@ package oss
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
 	"strings"
 
 	sdk "github.com/aliyun/alibabacloud-oss-go-sdk-v2/oss"
-	"github.com/aliyun/alibabacloud-oss-go-sdk-v2/oss/credentials"
+	ossretry "github.com/aliyun/alibabacloud-oss-go-sdk-v2/oss/retry"
 
 	"seikan/storage"
 	"seikan/storage/transfer"
@@ -22,6 +21,7 @@ type Store struct {
 	client    *sdk.Client
 	transport *http.Transport
 	bucket    transfer.Bucket
+	retrier   transfer.Retrier
 }
 
 // Open prepares a store without sending a request.
@@ -34,28 +34,8 @@ func Open(_ context.Context, c Config) (*Store, error) {
 	if c.V1 {
 		cfg = cfg.WithSignatureVersion(sdk.SignatureVersionV1)
 	}
-	s.client = sdk.NewClient(cfg)
+	s.client = sdk.NewClient(cfg.WithRetryer(correcting{ossretry.NewStandard()}))
 	return s, nil
-}
-
-var errNoCredentials = errors.New("no credentials found")
-
-func credentialsOf(c Config) credentials.CredentialsProvider {
-	if c.Access != "" {
-		return credentials.NewStaticCredentialsProvider(c.Access, c.Secret, c.Token)
-	}
-	environment := credentials.NewEnvironmentVariableCredentialsProvider()
-	role := credentials.NewEcsRoleCredentialsProvider()
-	return credentials.CredentialsProviderFunc(func(ctx context.Context) (credentials.Credentials, error) {
-		found, err := environment.GetCredentials(ctx)
-		if err == nil && found.HasKeys() {
-			return found, nil
-		}
-		if found, err = role.GetCredentials(ctx); err != nil {
-			err = fmt.Errorf("%w: %w", errNoCredentials, err)
-		}
-		return found, err
-	})
 }
 
 // Put implements storage.Store.
@@ -78,7 +58,7 @@ func (s *Store) Get(ctx context.Context, name string, offset, length int64) (io.
 		if etag != "" {
 			in.IfMatch = &etag
 		}
-		out, err := s.client.GetObject(ctx, in)
+		out, err := send(ctx, s, s.client.GetObject, in)
 		switch status := statusOf(err); {
 		case status == http.StatusRequestedRangeNotSatisfiable:
 			return transfer.Empty(), nil
@@ -105,7 +85,7 @@ func (s *Store) Stat(ctx context.Context, name string) (storage.Info, error) {
 	}
 	rctx, cancel := context.WithTimeout(ctx, transfer.RequestTimeout)
 	defer cancel()
-	out, err := s.client.HeadObject(rctx, &sdk.HeadObjectRequest{Bucket: &s.c.Bucket, Key: sdk.Ptr(s.bucket.Root + name)})
+	out, err := send(rctx, s, s.client.HeadObject, &sdk.HeadObjectRequest{Bucket: &s.c.Bucket, Key: sdk.Ptr(s.bucket.Root + name)})
 	if err != nil {
 		return storage.Info{}, s.fail(ctx, "stat", name, err)
 	}
@@ -128,7 +108,7 @@ func (s *Store) List(ctx context.Context, prefix, after string, limit int) (stor
 		if start != "" {
 			in.StartAfter = sdk.Ptr(s.bucket.Root + start)
 		}
-		out, err := s.client.ListObjectsV2(rctx, in)
+		out, err := send(rctx, s, s.client.ListObjectsV2, in)
 		if err != nil {
 			return storage.Page{}, s.fail(ctx, "list", prefix, err)
 		}
@@ -161,7 +141,7 @@ func (s *Store) DeleteKeys(ctx context.Context, names []string) error {
 	rctx, cancel := context.WithTimeout(ctx, transfer.RequestTimeout)
 	defer cancel()
 	if len(names) == 1 {
-		_, err := s.client.DeleteObject(rctx, &sdk.DeleteObjectRequest{Bucket: &s.c.Bucket, Key: sdk.Ptr(s.bucket.Root + names[0])})
+		_, err := send(rctx, s, s.client.DeleteObject, &sdk.DeleteObjectRequest{Bucket: &s.c.Bucket, Key: sdk.Ptr(s.bucket.Root + names[0])})
 		if codeOf(err) == "NoSuchKey" {
 			err = nil
 		}
@@ -178,7 +158,7 @@ func (s *Store) DeleteKeys(ctx context.Context, names []string) error {
 				in.Objects = append(in.Objects, sdk.DeleteObject{Key: sdk.Ptr(s.bucket.Root + name)})
 			}
 		}
-		if _, err := s.client.DeleteMultipleObjects(rctx, in); err != nil {
+		if _, err := send(rctx, s, s.client.DeleteMultipleObjects, in); err != nil {
 			return s.fail(ctx, "delete", batch[0], err)
 		}
 	}

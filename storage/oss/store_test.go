@@ -36,6 +36,13 @@ func TestConformanceBySignature(t *testing.T) {
 	}
 }
 
+func TestRetries(t *testing.T) {
+	t.Parallel()
+	storagetest.Retries(t, standIn(t)[keyEndpoint], func(t *testing.T, proxy string) storage.Store {
+		return connect(t, map[string]string{keyEndpoint: proxy})
+	})
+}
+
 func TestWriteSurvivesLostResponse(t *testing.T) {
 	t.Parallel()
 	storagetest.LostResponses(t, standIn(t)[keyEndpoint], storagetest.EndsUpload, func(t *testing.T, proxy string) storage.Store {

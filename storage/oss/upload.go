@@ -29,11 +29,14 @@ func writerMetadata(t transfer.Target) map[string]string {
 
 // PutObject implements transfer.Client.
 func (u uploader) PutObject(ctx context.Context, t transfer.Target, body []byte) error {
-	in := &sdk.PutObjectRequest{Bucket: &u.s.c.Bucket, Key: &t.Key, Body: bytes.NewReader(body), ContentLength: sdk.Ptr(int64(len(body))), ForbidOverwrite: forbidOverwrite(t)}
+	in := &sdk.PutObjectRequest{Bucket: &u.s.c.Bucket, Key: &t.Key, ContentLength: sdk.Ptr(int64(len(body))), ForbidOverwrite: forbidOverwrite(t)}
 	if t.Create {
 		in.Metadata = writerMetadata(t)
 	}
-	out, err := u.s.client.PutObject(ctx, in)
+	out, err := repeat(ctx, u.s, func() (*sdk.PutObjectResult, error) {
+		in.Body = bytes.NewReader(body)
+		return u.s.client.PutObject(ctx, in)
+	})
 	if err == nil && out.ETag == nil {
 		err = errForeign
 	}
@@ -42,7 +45,8 @@ func (u uploader) PutObject(ctx context.Context, t transfer.Target, body []byte)
 
 // CreateUpload implements transfer.Client.
 func (u uploader) CreateUpload(ctx context.Context, t transfer.Target) (string, error) {
-	out, err := u.s.client.InitiateMultipartUpload(ctx, &sdk.InitiateMultipartUploadRequest{Bucket: &u.s.c.Bucket, Key: &t.Key, ForbidOverwrite: forbidOverwrite(t), Metadata: writerMetadata(t)})
+	out, err := send(ctx, u.s, u.s.client.InitiateMultipartUpload, &sdk.InitiateMultipartUploadRequest{Bucket: &u.s.c.Bucket, Key: &t.Key,
+		ForbidOverwrite: forbidOverwrite(t), Metadata: writerMetadata(t)})
 	if err != nil {
 		return "", err
 	}
@@ -51,8 +55,10 @@ func (u uploader) CreateUpload(ctx context.Context, t transfer.Target) (string, 
 
 // UploadPart implements transfer.Client.
 func (u uploader) UploadPart(ctx context.Context, key, id string, n int, body []byte) (string, error) {
-	out, err := u.s.client.UploadPart(ctx, &sdk.UploadPartRequest{Bucket: &u.s.c.Bucket, Key: &key, UploadId: &id, PartNumber: int32(n),
-		Body: bytes.NewReader(body), ContentLength: sdk.Ptr(int64(len(body)))})
+	out, err := repeat(ctx, u.s, func() (*sdk.UploadPartResult, error) {
+		return u.s.client.UploadPart(ctx, &sdk.UploadPartRequest{Bucket: &u.s.c.Bucket, Key: &key, UploadId: &id, PartNumber: int32(n),
+			Body: bytes.NewReader(body), ContentLength: sdk.Ptr(int64(len(body)))})
+	})
 	if err != nil {
 		return "", err
 	}
@@ -65,14 +71,14 @@ func (u uploader) CompleteUpload(ctx context.Context, t transfer.Target, id stri
 	for i := range etags {
 		parts[i] = sdk.UploadPart{PartNumber: int32(i + 1), ETag: &etags[i]}
 	}
-	_, err := u.s.client.CompleteMultipartUpload(ctx, &sdk.CompleteMultipartUploadRequest{Bucket: &u.s.c.Bucket, Key: &t.Key, UploadId: &id,
+	_, err := send(ctx, u.s, u.s.client.CompleteMultipartUpload, &sdk.CompleteMultipartUploadRequest{Bucket: &u.s.c.Bucket, Key: &t.Key, UploadId: &id,
 		CompleteMultipartUpload: &sdk.CompleteMultipartUpload{Parts: parts}, ForbidOverwrite: forbidOverwrite(t)})
 	return err
 }
 
 // AbortUpload implements transfer.Client.
 func (u uploader) AbortUpload(ctx context.Context, key, id string) error {
-	_, err := u.s.client.AbortMultipartUpload(ctx, &sdk.AbortMultipartUploadRequest{Bucket: &u.s.c.Bucket, Key: &key, UploadId: &id})
+	_, err := send(ctx, u.s, u.s.client.AbortMultipartUpload, &sdk.AbortMultipartUploadRequest{Bucket: &u.s.c.Bucket, Key: &key, UploadId: &id})
 	return err
 }
 
@@ -80,7 +86,7 @@ func (u uploader) AbortUpload(ctx context.Context, key, id string) error {
 func (u uploader) Uploads(ctx context.Context, prefix string, do func(key, id string, created time.Time) error) error {
 	p := u.s.client.NewListMultipartUploadsPaginator(&sdk.ListMultipartUploadsRequest{Bucket: &u.s.c.Bucket, Prefix: &prefix})
 	for p.HasNext() {
-		out, err := p.NextPage(ctx)
+		out, err := repeat(ctx, u.s, func() (*sdk.ListMultipartUploadsResult, error) { return p.NextPage(ctx) })
 		if err != nil {
 			return err
 		}
@@ -98,7 +104,7 @@ func (u uploader) Uploads(ctx context.Context, prefix string, do func(key, id st
 
 // Writer implements transfer.Client.
 func (u uploader) Writer(ctx context.Context, key string) (string, error) {
-	out, err := u.s.client.HeadObject(ctx, &sdk.HeadObjectRequest{Bucket: &u.s.c.Bucket, Key: &key})
+	out, err := send(ctx, u.s, u.s.client.HeadObject, &sdk.HeadObjectRequest{Bucket: &u.s.c.Bucket, Key: &key})
 	switch {
 	case statusOf(err) == http.StatusNotFound:
 		return "", storage.ErrNotExist

@@ -9,6 +9,7 @@ import (
 	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
 
 	"seikan/engine/foundation/cloud/amazon"
+	"seikan/storage/transfer"
 )
 
 // Login returns where the credentials come from, unless Identity is set.
@@ -38,20 +39,24 @@ func (s *Store) sign(o *awss3.Options) {
 	o.Credentials = aws.CredentialsProviderFunc(func(ctx context.Context) (aws.Credentials, error) {
 		return s.identity.Credentials(ctx, endpoint)
 	})
-	o.Retryer = renewing{o.Retryer, s.identity}
 }
 
 // staleCodes are the answers to expired credentials.
 var staleCodes = []string{"ExpiredToken", "InvalidToken", "InvalidTokenId", "TokenRefreshRequired", "InvalidAccessKeyId"}
 
-// renewing repeats a request with new credentials if the old ones have expired earlier than announced.
-type renewing struct {
+// correcting leaves to the SDK only the attempts that correct a request: after a wrong clock, or with new credentials if the old ones
+// have expired earlier than announced.
+type correcting struct {
 	aws.Retryer
-	identity *amazon.Identity
+	identity *amazon.Identity // nil for anonymous requests
 }
 
-func (r renewing) IsErrorRetryable(err error) bool {
+// IsErrorRetryable implements aws.Retryer.
+func (c correcting) IsErrorRetryable(err error) bool {
 	code := codeOf(err)
 	mayBeStale := slices.Contains(staleCodes, code) || code == "BadRequest" // the response to a HEAD has only a status
-	return (mayBeStale && r.identity.Expire()) || r.Retryer.IsErrorRetryable(err)
+	if mayBeStale && c.identity != nil && c.identity.Expire() {
+		return true
+	}
+	return !transfer.IsTransient(markTransient(err)) && c.Retryer.IsErrorRetryable(err)
 }

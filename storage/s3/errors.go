@@ -80,6 +80,9 @@ func (s *Store) fail(ctx context.Context, op, name string, err error) error {
 		err = errForeign // S3 returns 404 for a write only with one of goneCodes
 		e.Err = fmt.Errorf("%w (HTTP %d)", err, status)
 	}
+	if errors.As(err, new(*smithy.DeserializationError)) && !transfer.IsTransient(err) {
+		e.Err = retry.Permanent(e.Err)
+	}
 	e.Hint = s.hint(code, status, err)
 	e.Denied = code == "AccessDenied" || code == "Forbidden"
 	s.nameIdentity(e, code)
@@ -94,7 +97,7 @@ func (s *Store) fail(ctx context.Context, op, name string, err error) error {
 
 // withoutCredentials completes the error of a request that was never sent.
 func withoutCredentials(e *storage.Error, missing *amazon.Error, permanent bool) error {
-	e.Err = missing
+	e.Err = transfer.Transient(missing)
 	if permanent {
 		e.Err = retry.Permanent(missing)
 	}
@@ -169,7 +172,7 @@ func (s *Store) hint(code string, status int, err error) string {
 	case "RequestTimeTooSkewed", "RequestExpired":
 		return "correct the clock of this machine: it may differ from the store's by 15 minutes at most"
 	case "PermanentRedirect", "AuthorizationHeaderMalformed", "IllegalLocationConstraintException", "TemporaryRedirect":
-		return fmt.Sprintf("change %s or %s: the bucket is in another region", keyRegion, keyEndpoint)
+		return regionHint(err)
 	case "AccessDenied", "Forbidden", "AllAccessDisabled", "AccountProblem":
 		return fmt.Sprintf("allow %s to list, read, write and delete in bucket %s, or change the key", keyAccess, s.c.Bucket)
 	case "NoSuchUpload":
@@ -185,7 +188,7 @@ func (s *Store) hint(code string, status int, err error) string {
 	case status == http.StatusForbidden || status == http.StatusUnauthorized:
 		return fmt.Sprintf("check %s and %s, and that they allow listing, reading, writing and deleting in bucket %s", keyAccess, keySecret, s.c.Bucket)
 	case status == http.StatusMovedPermanently:
-		return fmt.Sprintf("change %s or %s: the bucket is in another region", keyRegion, keyEndpoint)
+		return regionHint(err)
 	case status == http.StatusBadRequest || status == http.StatusMethodNotAllowed || isForeign(err):
 		return fmt.Sprintf("check that %s %s is an S3 server, and %s (now %v)", keyEndpoint, where, keyPathStyle, s.c.PathStyle)
 	}
@@ -199,7 +202,11 @@ func (s *Store) hint(code string, status int, err error) string {
 	return ""
 }
 
-var errForeign = errors.New("unexpected response: the server may not support S3")
+func regionHint(err error) string {
+	return fmt.Sprintf("change %s or %s: the bucket is in %s", keyRegion, keyEndpoint, cmp.Or(headerOf(err).Get(regionHeader), "another region"))
+}
+
+var errForeign = retry.Permanent(errors.New("unexpected response: the server may not support S3"))
 
 // isForeign reports whether the response came from a server that does not support S3.
 func isForeign(err error) bool {

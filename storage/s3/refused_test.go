@@ -25,7 +25,6 @@ func TestErrorsNameTheKeyToChange(t *testing.T) {
 		"https for http":     {Change: map[string]string{keyEndpoint: strings.Replace(minio(t)[keyEndpoint], "http://", "https://", 1)}, Words: []string{keyEndpoint, "http, not https"}},
 		"not S3":             {Change: map[string]string{keyEndpoint: page}, Words: []string{keyEndpoint, "is an S3 server"}},
 		"another web server": {Change: map[string]string{keyEndpoint: empty}, Words: []string{keyEndpoint, "is an S3 server"}},
-		"wrong region":       {Change: map[string]string{keyRegion: "mars-north-1"}, Words: []string{keyRegion}},
 	}, func(t *testing.T, change map[string]string) storage.Store { return connect(t, change) }, "not-the-secret", minio(t)[keySecret])
 }
 

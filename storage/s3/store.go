@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"sync/atomic"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
@@ -27,6 +28,9 @@ type Store struct {
 	transport *http.Transport
 	server    *server
 	bucket    transfer.Bucket
+	retrier   transfer.Retrier
+	region    string                 // as configured
+	followed  atomic.Pointer[string] // the region that the server has named instead
 }
 
 // Open prepares a store without sending a request.
@@ -35,7 +39,7 @@ func Open(_ context.Context, c Config) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Store{c: c, identity: identity, transport: transfer.HTTPTransport()}
+	s := &Store{c: c, identity: identity, region: region(c), transport: transfer.HTTPTransport()}
 	s.server = &server{next: s.transport}
 	if c.dialect != nil {
 		s.server.next = c.dialect.Transport(s.transport)
@@ -43,16 +47,18 @@ func Open(_ context.Context, c Config) (*Store, error) {
 	s.bucket = transfer.Bucket{Root: transfer.RootOf(c.Prefix), PartSize: s.c.PartSize, MaxParts: transfer.MaxParts, Stat: s.Stat, Fail: s.fail,
 		Object: transfer.Multipart(uploader{s})}
 	s.client = awss3.New(awss3.Options{
-		Region:       region(c),
-		UsePathStyle: c.PathStyle,
-		HTTPClient:   &http.Client{Transport: s.server},
+		Region:             s.region,
+		EndpointResolverV2: regionalResolver{awss3.NewDefaultEndpointResolverV2(), s},
+		UsePathStyle:       c.PathStyle,
+		HTTPClient:         &http.Client{Transport: s.server},
 		// Older stores do not support checksums. Bodies are still signed with SHA-256.
 		RequestChecksumCalculation:                aws.RequestChecksumCalculationWhenRequired,
 		ResponseChecksumValidation:                aws.ResponseChecksumValidationWhenRequired,
 		DisableLogOutputChecksumValidationSkipped: true,
 		AppID:      "seikan",
-		APIOptions: []func(*middleware.Stack) error{signNoEncoding},
+		APIOptions: []func(*middleware.Stack) error{signNoEncoding, s.addRetries},
 	}, s.sign, func(o *awss3.Options) {
+		o.Retryer = correcting{o.Retryer, identity}
 		if c.Endpoint != "" {
 			o.BaseEndpoint = aws.String(c.Endpoint)
 		}

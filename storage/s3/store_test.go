@@ -31,9 +31,23 @@ func TestConformance(t *testing.T) {
 	storagetest.Run(t, func(t *testing.T) storage.Store { return connect(t, nil) })
 }
 
+func TestRetries(t *testing.T) {
+	t.Parallel()
+	storagetest.Retries(t, minio(t)[keyEndpoint], func(t *testing.T, proxy string) storage.Store {
+		return connect(t, map[string]string{keyEndpoint: proxy})
+	})
+}
+
 func TestWriteSurvivesLostResponse(t *testing.T) {
 	t.Parallel()
 	storagetest.LostResponses(t, minio(t)[keyEndpoint], storagetest.EndsUpload, func(t *testing.T, proxy string) storage.Store {
 		return connect(t, map[string]string{keyEndpoint: proxy})
 	})
+}
+
+func TestAWrongRegionIsCorrected(t *testing.T) {
+	t.Parallel()
+	if err := storagetest.WriteOnce(t.Context(), connect(t, map[string]string{keyRegion: "eu-west-3"})); err != nil {
+		t.Error(err)
+	}
 }

@@ -21,7 +21,7 @@ func KilledServer(t *testing.T, server Server, open func(t *testing.T) storage.S
 	put(t, s, "old", "content")
 	interrupted := func(name string, halfway func()) {
 		source := io.MultiReader(io.LimitReader(&noise{}, 40<<20), &calling{do: halfway}, io.LimitReader(&noise{}, 40<<20))
-		_, err := s.Put(t.Context(), name, source)
+		_, err := s.Put(Impatient(t.Context()), name, source)
 		var e *storage.Error
 		if !errors.As(err, &e) || e.Op != "put" || e.Hint == "" {
 			t.Errorf("put %s into a killed server: %v is no storage.Error with a hint", name, err)

@@ -38,7 +38,7 @@ func CheckRefusal(t *testing.T, err error, words []string, secrets ...string) {
 
 // WriteOnce writes an object, which must fail, and returns the error.
 func WriteOnce(ctx context.Context, s storage.Store) error {
-	_, err := s.Put(ctx, "refused", strings.NewReader("x"))
+	_, err := s.Put(Impatient(ctx), "refused", strings.NewReader("x"))
 	return err
 }
 
@@ -58,7 +58,7 @@ func CheckRefusals(t *testing.T, cases map[string]Refusal, open func(t *testing.
 			s := open(t, c.Change)
 			CheckRefusal(t, WriteOnce(t.Context(), s), c.Words, secrets...)
 			if c.Stat {
-				_, err := s.Stat(t.Context(), "x")
+				_, err := s.Stat(Impatient(t.Context()), "x")
 				CheckRefusal(t, err, c.Words, secrets...)
 			}
 		})

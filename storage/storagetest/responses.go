@@ -24,7 +24,7 @@ func LostResponses(t *testing.T, server string, last func(*http.Request) bool, o
 	}
 	for name, write := range map[string]func(*testing.T, storage.Store, string) (storage.Info, error){
 		"put": func(t *testing.T, s storage.Store, content string) (storage.Info, error) {
-			return s.Put(t.Context(), "a", strings.NewReader(content))
+			return s.Put(Impatient(t.Context()), "a", strings.NewReader(content))
 		},
 		"create": func(t *testing.T, s storage.Store, content string) (storage.Info, error) {
 			return create(t, s, "a", content)

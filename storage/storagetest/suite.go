@@ -135,7 +135,7 @@ func want(t *testing.T, what string, err, target error) {
 // create skips the test if the store does not support Create.
 func create(t *testing.T, s storage.Store, name, content string) (storage.Info, error) {
 	t.Helper()
-	info, err := s.Create(t.Context(), name, strings.NewReader(content))
+	info, err := s.Create(Impatient(t.Context()), name, strings.NewReader(content))
 	if errors.Is(err, storage.ErrNotSupported) {
 		t.Skipf("%v has no Create: %v", s, err)
 	}

@@ -36,6 +36,9 @@ func (e *apiError) Error() string { return plain(e.err) }
 
 func (e *apiError) Unwrap() error { return e.err }
 
+// HTTPStatusCode is for transfer.StatusOf.
+func (e *apiError) HTTPStatusCode() int { return statusOf(e.err) }
+
 var tags = lazyregexp.New(`(?s)<[^>]*>|\s+`)
 
 // plain is the text of an error on one line, truncated to 300 bytes.
@@ -54,16 +57,18 @@ func statusOf(err error) int {
 	return 0
 }
 
-// isTransient reports whether a retry may succeed.
-func isTransient(err error) bool {
-	switch status := statusOf(err); status {
+// statusRateLimited is the answer of Swift's ratelimit middleware.
+const statusRateLimited = 498
+
+// withStatus makes the status of an error response known to package transfer. Swift answers 409 if a concurrent write was newer.
+func withStatus(err error) error {
+	switch statusOf(err) {
 	case 0:
-		return true // no response
-	case http.StatusRequestTimeout, http.StatusTooManyRequests, 498, http.StatusConflict:
-		return true
-	default:
-		return status >= 500
+		return err
+	case statusRateLimited, http.StatusConflict:
+		return transfer.Transient(&apiError{err})
 	}
+	return &apiError{err}
 }
 
 // fail wraps an error with the operation and a hint. nil stays nil.

@@ -82,7 +82,7 @@ func (u *upload) Part(ctx context.Context, n int, body []byte) error {
 func (u *upload) Complete(ctx context.Context, n int) error {
 	err := u.name(ctx, n)
 	var again *repeatedError
-	u.inDoubt = err != nil && (isTransient(err) || errors.As(err, &again))
+	u.inDoubt = err != nil && (statusOf(err) == 0 || transfer.IsTransient(err) || errors.As(err, &again))
 	if !u.inDoubt || ctx.Err() != nil {
 		return err
 	}

@@ -29,6 +29,7 @@ type Store struct {
 	conn      *sdk.Connection
 	transport *http.Transport
 	bucket    transfer.Bucket
+	retrier   transfer.Retrier
 }
 
 // Open prepares a store without sending a request.
@@ -60,37 +61,29 @@ func (s *Store) Create(ctx context.Context, name string, _ io.Reader) (storage.I
 	return storage.Info{}, s.fail(ctx, "create", name, fmt.Errorf("%w: Swift cannot tell which of two writers was first", storage.ErrNotSupported))
 }
 
-// requests is the retry policy of all requests.
-var requests = retry.Policy{
-	Pause:       retry.Linear(300 * time.Millisecond),
-	Attempts:    4,
-	Retryable:   isTransient,
-	Interrupted: retry.ContextError,
-}
-
 // call sends a request and retries it after transient errors.
 func (s *Store) call(ctx context.Context, o sdk.RequestOpts) (resp *http.Response, headers sdk.Headers, err error) {
 	o.OnReAuth = func() (string, error) { return s.conn.StorageUrl, nil }
 	repeated := false
-	err = requests.While(ctx, func() (bool, error) {
+	err = s.retrier.Do(ctx, func() error {
 		resp, headers = nil, nil
 		if body, ok := o.Body.(io.Seeker); ok && repeated {
 			if _, err := body.Seek(0, io.SeekStart); err != nil {
-				return false, err
+				return err
 			}
 		}
 		url, err := s.conn.GetStorageUrl(ctx)
 		if err != nil {
-			return false, &authError{err}
+			return &authError{withStatus(err)}
 		}
 		if resp, headers, err = s.conn.Call(ctx, url, o); err == nil {
-			return false, nil
+			return nil
 		}
 		if repeated {
 			err = &repeatedError{err}
 		}
 		repeated = true
-		return isTransient(err) && ctx.Err() == nil, err
+		return withStatus(err)
 	})
 	return resp, headers, err
 }
@@ -222,15 +215,13 @@ func (s *Store) List(ctx context.Context, prefix, after string, limit int) (stor
 }
 
 func (s *Store) objects(ctx context.Context, container string, o *sdk.ObjectsOpts) ([]sdk.Object, error) {
-	if _, err := s.conn.GetStorageUrl(ctx); err != nil {
-		return nil, &authError{err}
-	}
-	var found []sdk.Object
-	err := requests.Do(ctx, func() (err error) {
-		found, err = s.conn.Objects(ctx, container, o)
-		return err
+	return transfer.Call(ctx, &s.retrier, func() ([]sdk.Object, error) {
+		if _, err := s.conn.GetStorageUrl(ctx); err != nil {
+			return nil, &authError{withStatus(err)}
+		}
+		found, err := s.conn.Objects(ctx, container, o)
+		return found, withStatus(err)
 	})
-	return found, err
 }
 
 // ListingsLag is called by storage.ListingsLag: Swift updates a busy or offline container after it has

@@ -58,6 +58,13 @@ func TestConformanceByKindOfLargeObject(t *testing.T) {
 	}
 }
 
+func TestRetries(t *testing.T) {
+	t.Parallel()
+	storagetest.Retries(t, strings.TrimSuffix(openStack(t)[keyAuthURL], "/auth/v1.0"), func(t *testing.T, proxy string) storage.Store {
+		return connect(t, map[string]string{keyAuthURL: proxy + "/auth/v1.0"})
+	})
+}
+
 func TestWriteSurvivesLostResponse(t *testing.T) {
 	t.Parallel()
 	auth := openStack(t)[keyAuthURL]
@@ -96,7 +103,7 @@ func TestSegmentsInDoubtAreKept(t *testing.T) {
 	s := connect(t, map[string]string{keyAuthURL: proxy.URL + "/auth/v1.0"})
 	silent.Store(true)
 	content := strings.Repeat("x", 5<<20)
-	if _, err := s.Put(t.Context(), "a", strings.NewReader(content)); err == nil {
+	if _, err := s.Put(storagetest.Impatient(t.Context()), "a", strings.NewReader(content)); err == nil {
 		t.Error("an object is written of which nobody can say whether it is there")
 	}
 	silent.Store(false)

@@ -128,7 +128,7 @@ func Publish(ctx context.Context, c Client, t Target, id string, etags []string)
 }
 
 // publish runs the request that makes the object visible. If it fails because the key is taken or
-// the upload does not exist, the object may be our own: SDKs repeat a request whose response was
+// the upload does not exist, the object may be our own: the Retrier repeats a request whose response was
 // lost.
 func (m *multipart) publish(ctx context.Context, do func() error) error {
 	policy := retry.Policy{Pause: retry.Linear(100 * time.Millisecond), Attempts: publishTries, Interrupted: retry.ContextError}
@@ -143,6 +143,8 @@ func (m *multipart) publish(ctx context.Context, do func() error) error {
 		switch {
 		case writerErr == nil && writer == m.target.Writer:
 			return false, nil
+		case IsTransient(writerErr): // the object may be our own
+			return false, writerErr
 		case ended:
 			return false, err
 		case writerErr == nil:

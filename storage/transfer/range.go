@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"seikan/engine/foundation/retry"
 )
 
 // Range is the HTTP header for length bytes from offset, "" for the whole object.
@@ -26,11 +28,11 @@ func CheckRange(asked, got string, size int64) error {
 	if asked == "" || size == 0 || strings.HasPrefix(got, "bytes "+from+"-") {
 		return nil
 	}
-	return Final{fmt.Errorf("requested %s, but the server or a proxy returned %q", asked, got)}
+	return retry.Permanent(fmt.Errorf("requested %s, but the server or a proxy returned %q", asked, got))
 }
 
 // ErrNoLength: without a length, a truncated response would go unnoticed.
-var ErrNoLength = errors.New("the server or a proxy returned no Content-Length")
+var ErrNoLength = retry.Permanent(errors.New("the server or a proxy returned no Content-Length"))
 
 // Empty is the response to a range beyond the end of an object.
 func Empty() Body { return Body{ReadCloser: io.NopCloser(strings.NewReader(""))} }

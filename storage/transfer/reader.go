@@ -129,7 +129,7 @@ func (r *reader) resume(cause error) error {
 		if err == nil && r.left != left {
 			return fmt.Errorf("the object was replaced while it was read, %d bytes before the end", left)
 		}
-		if err == nil || final(err) {
+		if err == nil || final(err) || IsPermanent(err) {
 			return err
 		}
 		cause = err

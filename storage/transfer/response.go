@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// ResponseError is an error response to a request that no SDK has sent.
+// ResponseError is an error response as a single line.
 type ResponseError struct {
 	Status        int
 	Code, Message string // may be empty
@@ -24,18 +24,21 @@ func (e *ResponseError) Error() string {
 	return fmt.Sprintf("%s (HTTP %d)", text, e.Status)
 }
 
-// StatusOf returns the status of a ResponseError, and 0 for other errors.
-func StatusOf(err error) int {
-	if refused, ok := errors.AsType[*ResponseError](err); ok {
-		return refused.Status
-	}
-	return 0
+// HTTPStatusCode returns Status.
+func (e *ResponseError) HTTPStatusCode() int { return e.Status }
+
+// statusError is the error response of any store.
+type statusError interface {
+	error
+	HTTPStatusCode() int
 }
 
-// IsBusy reports whether a request with this HTTP status may succeed later.
-func IsBusy(status int) bool {
-	serverFailed := status >= http.StatusInternalServerError && status != http.StatusNotImplemented
-	return serverFailed || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout
+// StatusOf returns the status of an error response, and 0 for other errors.
+func StatusOf(err error) int {
+	if refused, ok := errors.AsType[statusError](err); ok {
+		return refused.HTTPStatusCode()
+	}
+	return 0
 }
 
 // Summarize returns the first line of a server's message, without the secrets.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"seikan/engine/foundation/retry"
 	"seikan/storage"
 )
 
@@ -24,7 +25,8 @@ type Scanner interface {
 type DenialExplainer interface{ ExplainsDenials() }
 
 // ErrTruncated reports a listing that cannot be continued.
-var ErrTruncated = errors.New("the listing is incomplete: the store truncated it without a continuation token, so it does not support ListObjectsV2")
+var ErrTruncated = retry.Permanent(
+	errors.New("the listing is incomplete: the store truncated it without a continuation token, so it does not support ListObjectsV2"))
 
 // Scan says what to list.
 type Scan struct {

@@ -42,16 +42,24 @@ type Tokens struct {
 	ReadOnly atomic.Bool  // the identity may not write
 	Issued   atomic.Int64
 
-	used sync.Map // *atomic.Int64 by token
+	failures chan int
+	used     sync.Map // *atomic.Int64 by token
 }
 
 var accountKey = sync.OnceValues(func() (*rsa.PrivateKey, error) { return rsa.GenerateKey(rand.Reader, 1024) })
 
 // NewTokens starts the services.
 func NewTokens(t testing.TB) *Tokens {
-	s := &Tokens{}
+	s := &Tokens{failures: make(chan int, 16)}
 	s.URL = Serve(t, s.serve)
 	return s
+}
+
+// Fail makes the services answer the next requests, at most 16, with these statuses.
+func (s *Tokens) Fail(statuses ...int) {
+	for _, status := range statuses {
+		s.failures <- status
+	}
 }
 
 // Serve starts a server for the time of a test, and returns its URL.
@@ -66,10 +74,11 @@ func Isolate(t *testing.T, metadata string) {
 	for _, pair := range os.Environ() {
 		name, _, _ := strings.Cut(pair, "=")
 		switch prefix, _, _ := strings.Cut(name, "_"); prefix {
-		case "AZURE", "IDENTITY", "GOOGLE", "GS":
+		case "AZURE", "IDENTITY", "MSI", "MSAL", "GOOGLE", "GS":
 			t.Setenv(name, "")
 		}
 	}
+	t.Setenv("AZURE_CONFIG_DIR", t.TempDir())
 	t.Setenv("CLOUDSDK_CONFIG", t.TempDir())
 	t.Setenv("AZURE_AUTHORITY_HOST", metadata)
 	t.Setenv("AZURE_POD_IDENTITY_AUTHORITY_HOST", metadata)
@@ -102,7 +111,7 @@ func grants(r *http.Request, secret string) bool {
 	const azure = "https://storage.azure.com"
 	switch r.URL.Path {
 	case "/" + Tenant + "/oauth2/v2.0/token":
-		return r.FormValue("client_id") == Client && secret == Secret && r.FormValue("scope") == azure+"/.default"
+		return r.FormValue("client_id") == Client && secret == Secret && strings.HasPrefix(r.FormValue("scope"), azure+"/.default")
 	case "/metadata/identity/oauth2/token":
 		return r.Header.Get("Metadata") == "true" && r.FormValue("resource") == azure
 	case "/app-service":
@@ -131,6 +140,12 @@ func verifyAssertion(text string) error {
 
 func (s *Tokens) serve(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "application/json")
+	select {
+	case status := <-s.failures:
+		w.WriteHeader(status)
+		return
+	default:
+	}
 	ofAzure := cmp.Or(r.FormValue("client_assertion"), r.FormValue("client_secret"))
 	if !grants(r, cmp.Or(r.FormValue("refresh_token"), r.FormValue("subject_token"), ofAzure)) {
 		w.WriteHeader(http.StatusUnauthorized)

@@ -1,7 +1,6 @@
 package objects
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,7 +8,6 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/storage"
-	"seikan/storage/open"
 	"seikan/storage/transfer"
 )
 
@@ -25,12 +23,11 @@ func (s *System) wrap(err error) error {
 		return &fs.PathError{Op: failed.Op, Path: failed.Path, Err: fs.ErrNotExist}
 	case errors.Is(err, storage.ErrExist):
 		return &fs.PathError{Op: failed.Op, Path: failed.Path, Err: fs.ErrExist}
-	case errors.Is(err, transfer.ErrTruncated):
-		return retry.Permanent(fmt.Errorf("%s: %w", where, failed.Err))
-	case failed.Hint == "":
-		return fmt.Errorf("%s: %w", where, failed.Err)
 	}
-	err = advice.Errorf("%s: %w (%s)", where, failed.Err, s.hint(failed.Hint))
+	err = fmt.Errorf("%s: %w", where, failed.Err)
+	if failed.Hint != "" {
+		err = advice.Errorf("%s: %w (%s)", where, failed.Err, s.hint(failed.Hint))
+	}
 	if _, explained := s.bucket.(transfer.DenialExplainer); explained && failed.Denied {
 		return retry.Permanent(denied{err})
 	}
@@ -38,10 +35,10 @@ func (s *System) wrap(err error) error {
 		return retry.Permanent(denied{advice.Errorf("%s: %w (check the access key, and that its policy allows this operation on this path)",
 			advice.Server(where), advice.Server(failed.Err))})
 	}
-	if open.IsTransient(failed.Err) || errors.Is(err, context.Canceled) {
-		return err
+	if transfer.IsPermanent(failed.Err) {
+		return retry.Permanent(err)
 	}
-	return retry.Permanent(err)
+	return err
 }
 
 // hint returns the hint of a store with the connector's options in place of the store's keys.
