@@ -5,12 +5,15 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	awsretry "github.com/aws/aws-sdk-go-v2/aws/retry"
+	"github.com/aws/smithy-go"
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
@@ -38,8 +41,7 @@ type grant struct {
 
 // cache renews credentials early. Unlike the SDK's cache, it keeps using valid ones while their source is down.
 type cache struct {
-	fetch   func(context.Context) (grant, error)
-	patient bool // an outage is transient even if the source has never answered
+	fetch func(context.Context) (grant, error)
 
 	mu       sync.Mutex
 	held     grant
@@ -56,8 +58,8 @@ var shared struct {
 }
 
 // sharedCache returns the same cache for equal logins, so that a thousand tables need one session.
-func sharedCache(l Login, onNode bool) *cache {
-	key := sha256.Sum256(fmt.Appendf(nil, "%#v %v %q", l, onNode, os.Environ()))
+func sharedCache(l Login) *cache {
+	key := sha256.Sum256(fmt.Appendf(nil, "%#v %q", l, os.Environ()))
 	shared.Lock()
 	defer shared.Unlock()
 	if c := shared.caches[key]; c != nil {
@@ -67,7 +69,6 @@ func sharedCache(l Login, onNode bool) *cache {
 		shared.caches = map[[sha256.Size]byte]*cache{}
 	}
 	c := newCache(l.fetch)
-	c.patient = onNode
 	shared.caches[key] = c
 	return c
 }
@@ -123,15 +124,36 @@ func (c *cache) renew() {
 	}
 	c.renewAt = time.Now().Add(quietPeriod)
 	c.failure = &Error{message: advice.New("no credentials found: %s", advice.Plain(err.Error()))}
-	mayRecover := c.held.HasKeys() || (c.patient && isOutage(err))
+	mayRecover := c.held.HasKeys() || isOutage(err)
 	if !mayRecover {
 		c.failure = retry.Permanent(c.failure)
 		c.renewAt = time.Now().Add(5 * quietPeriod) // the cleanup of the failed job must not wait again
 	}
 }
 
+// isOutage reports whether a source is busy or out of reach. A silent metadata service means that the machine is not an instance.
 func isOutage(err error) bool {
+	if several, ok := err.(interface{ Unwrap() []error }); ok {
+		return slices.ContainsFunc(several.Unwrap(), isOutage)
+	}
+	var answer interface{ HTTPStatusCode() int }
+	if errors.As(err, &answer) {
+		if status := answer.HTTPStatusCode(); status == http.StatusTooManyRequests || status >= http.StatusInternalServerError {
+			return true
+		}
+	}
+	if isOfMetadataService(err) {
+		return false
+	}
 	return errors.Is(err, context.DeadlineExceeded) || awsretry.IsErrorRetryables(awsretry.DefaultRetryables).IsErrorRetryable(err).Bool()
+}
+
+func isOfMetadataService(err error) bool {
+	operation, ok := errors.AsType[*smithy.OperationError](err)
+	if !ok {
+		return false
+	}
+	return operation.ServiceID == "ec2imds" || isOfMetadataService(operation.Err)
 }
 
 func (c *cache) keep(g grant) {

@@ -56,7 +56,7 @@ func New(l Login) (*Identity, error) {
 	if l.OfStore && l.IsBasic() && policy.AWSBasicChain {
 		limits = cloud.Policy{}
 	}
-	return &Identity{cache: sharedCache(l, policy.OnNode), policy: limits}, nil
+	return &Identity{cache: sharedCache(l), policy: limits}, nil
 }
 
 func (l Login) sources(policy cloud.Policy) []string {

@@ -5,6 +5,8 @@ import (
 	"crypto/sha1"
 	"errors"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -109,6 +111,7 @@ func TestWhichIdentityIsUsed(t *testing.T) {
 		"empty profile":         {login: Login{Profile: "empty"}, says: "profile empty: it has no credentials"},
 		"broken process":        {login: Login{Profile: "broken"}, says: "credential_process has failed"},
 		"lost token":            {env: web + ".missing", says: "the web identity for pod"},
+		"failing container":     {policy: basic, env: container + "/missing", says: nameOfContainer},
 		"nothing":               {policy: basic, env: "AWS_EC2_METADATA_DISABLED=true", says: "no credentials found"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -129,6 +132,41 @@ func TestWhichIdentityIsUsed(t *testing.T) {
 				}
 			} else if owner := account.Owner(got.AccessKeyID); owner != c.owner || !slices.Equal(used.Names(), []string{c.says}) {
 				t.Errorf("the credentials of %q, reported as %q: %v", owner, used.Names(), err)
+			}
+		})
+	}
+}
+
+func TestOnlyAnOutageOfAServiceIsTransient(t *testing.T) {
+	const unreachable = 0
+	for _, c := range []struct {
+		login     Login
+		variable  string
+		status    int
+		transient bool
+	}{
+		{Login{Sources: []string{FromEnvironment, FromContainer, FromInstance}}, "AWS_CONTAINER_CREDENTIALS_FULL_URI", 429, true},
+		{Login{}, "AWS_CONTAINER_CREDENTIALS_FULL_URI", 403, false},
+		{Login{Role: "r"}, "AWS_ENDPOINT_URL_STS", 503, true},
+		{Login{Role: "r"}, "AWS_ENDPOINT_URL_STS", unreachable, true},
+		{Login{}, "AWS_EC2_METADATA_SERVICE_ENDPOINT", 429, true},
+		{Login{Profile: "chained"}, "AWS_EC2_METADATA_SERVICE_ENDPOINT", unreachable, false},
+	} {
+		t.Run(fmt.Sprint(c.variable, c.status), func(t *testing.T) {
+			machine(t)
+			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(c.status) }))
+			defer server.Close()
+			if c.status == unreachable {
+				server.Close()
+			}
+			t.Setenv(c.variable, server.URL)
+			t.Setenv("AWS_MAX_ATTEMPTS", "1")
+			identity, err := New(c.login)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if _, err := identity.Credentials(t.Context(), ofAmazon); err == nil || retry.IsPermanent(err) == c.transient {
+				t.Errorf("permanent: %v: %v", retry.IsPermanent(err), err)
 			}
 		})
 	}

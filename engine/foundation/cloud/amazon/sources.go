@@ -42,8 +42,15 @@ var errNotSet = errors.New("not set")
 // fetch returns the credentials of the first source that has some, or those of the role.
 func (l Login) fetch(ctx context.Context) (grant, error) {
 	var failures error
+	inContainer := false
 	for _, source := range l.Sources {
+		if source == FromInstance && inContainer { // the host's role has other permissions
+			continue
+		}
 		g, err := l.retrieve(ctx, source)
+		if source == FromContainer {
+			inContainer = containerURL() != ""
+		}
 		switch {
 		case err == nil && l.Role != "":
 			return l.assumeRole(ctx, g)
@@ -161,12 +168,17 @@ func environment() credentials.StaticCredentialsProvider {
 		os.Getenv("AWS_ACCESS_KEY_ID"), os.Getenv("AWS_SECRET_ACCESS_KEY"), os.Getenv("AWS_SESSION_TOKEN"))
 }
 
+// containerURL returns "" unless the container has an identity.
+func containerURL() string {
+	if path := os.Getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"); path != "" {
+		return "http://169.254.170.2" + path
+	}
+	return os.Getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI")
+}
+
 // container returns the credentials endpoint of ECS or EKS. The SDK offers it only as a part of its chain.
 func container() (aws.CredentialsProvider, error) {
-	url := os.Getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI")
-	if path := os.Getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"); path != "" {
-		url = "http://169.254.170.2" + path
-	}
+	url := containerURL()
 	if url == "" {
 		return nil, errNotSet
 	}
