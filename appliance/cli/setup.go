@@ -124,6 +124,7 @@ func (r setupRequest) run(ctx context.Context, t *terminal) error {
 	if err != nil {
 		return coded{exitUsage, err}
 	}
+	answers.SDKChain = r.isNewCluster(t)
 	paths := map[string]string{}
 	for _, f := range now.Files {
 		paths[f.Name] = f.Path
@@ -150,6 +151,17 @@ func (r setupRequest) run(ctx context.Context, t *terminal) error {
 		return coded{exitConfig, errors.New("no files were written: the result would be invalid")}
 	}
 	return r.write(ctx, t, asked, answers, changes, cfg)
+}
+
+// isNewCluster reports whether this host has no sign of a cluster in any role. All roles share seatunnel.yaml.
+func (r setupRequest) isNewCluster(t *terminal) bool {
+	for _, role := range []config.Role{config.Hybrid, config.Master, config.Worker} {
+		c, problems := config.Load(packages.Options(config.Options{Home: r.home, Role: role, Executable: t.executable()}))
+		if problems.Err() != nil || !setup.IsFresh(c) {
+			return false
+		}
+	}
+	return true
 }
 
 // portsOfRoles requires ports in the member list of separate roles. A member without one is expected at
@@ -230,6 +242,9 @@ func (r setupRequest) write(ctx context.Context, t *terminal, asked *questioner,
 		fmt.Fprintf(t.out, "created %s: copy it to the other nodes before you start them\n", cfg.ClusterKeyFile)
 	case made:
 		fmt.Fprintf(t.out, "created %s\n", cfg.ClusterKeyFile)
+	}
+	if a.SDKChain && len(a.Members) > 1 {
+		fmt.Fprintln(t.out, "set cloud.aws.chain to sdk in seatunnel.yaml; if this node joins an existing cluster, use the value of its nodes (default: basic)")
 	}
 	fmt.Fprintln(t.out, "next: "+nextStep(ctx, cfg, r.home, replaced))
 	if cfg.HTTP.Enabled {

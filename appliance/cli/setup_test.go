@@ -63,6 +63,33 @@ func TestSetupByFlagsReplacesNothingWithoutForce(t *testing.T) {
 	b.home("setup", "--cluster-name", "x").check(t, 3, nil, []string{"fix the existing files first"})
 }
 
+func TestSetupSelectsTheSDKChainOnlyForANewCluster(t *testing.T) {
+	for name, want := range map[string]bool{"empty": true, "packaged": true, "started": false, "joining": false} {
+		t.Run(name, func(t *testing.T) {
+			b := newBench(t)
+			var err error
+			switch name {
+			case "packaged":
+				err = os.CopyFS(filepath.Join(b.dir, "home", "config"), os.DirFS("../../packaging/home/config"))
+			case "started":
+				err = os.MkdirAll(filepath.Join(b.state, "raft"), 0o700)
+			case "joining":
+				err = os.MkdirAll(filepath.Join(b.dir, "home", "config"), 0o700)
+				b.file("home/config/hazelcast.yaml", "hazelcast:\n  cluster-name: prod\n")
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			for range 2 {
+				b.home("setup", "--force", "--cluster-name", "prod", "--member", "127.0.0.1").check(t, 0, nil, nil)
+				if text := b.read("home", "config", "seatunnel.yaml"); strings.Contains(text, "chain: sdk") != want {
+					t.Error(text)
+				}
+			}
+		})
+	}
+}
+
 func TestSetupOpensTheConsoleToOtherHosts(t *testing.T) {
 	b := newBench(t)
 	port := freeRun(t, 2)

@@ -32,6 +32,7 @@ type Answers struct {
 	Storage     Storage
 	BackupDir   string // local or mounted directory for backups of the state; "" keeps the current setting
 	Witness     bool   // the node only votes
+	SDKChain    bool   // select the credential chain of the AWS SDK; false keeps the current setting
 
 	client  []string // current settings of clients: the cluster's name, then its members
 	mapName string   // entry of hazelcast.map that has the current map-store

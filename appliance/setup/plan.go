@@ -104,6 +104,7 @@ func editEngine(before, a Answers, d *document) error {
 		err = errors.Join(err, put(d, a.HTTPPort != before.HTTPPort, a.HTTPPort, root, engine, "http", "port"))
 	}
 	err = errors.Join(err, put(d, a.Witness != before.Witness, a.Witness, root, "seikan", "witness"))
+	err = errors.Join(err, put(d, a.SDKChain, "sdk", root, "seikan", "cloud", "aws", "chain"))
 	err = errors.Join(err, editRemote(before, a, d, root, "seikan", "http"))
 	return errors.Join(err, editStorage(before.Storage, a.Storage, d, root, engine, "checkpoint", "storage"))
 }
