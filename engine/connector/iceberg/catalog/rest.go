@@ -29,6 +29,7 @@ type rest struct {
 
 	mu      sync.Mutex
 	session ice.Properties // the configuration with the server's defaults and overrides
+	routes  routes         // set once, before session
 	token   *oauth2.Token
 }
 
@@ -83,7 +84,13 @@ func (r *rest) login(ctx context.Context) (http.Header, ice.Properties, error) {
 		} else if err != nil {
 			return nil, nil, err
 		}
-		r.session = merged(given.Defaults, p, given.Overrides)
+		session := merged(given.Defaults, p, given.Overrides)
+		namespaces, err := r.locate(ctx, header, session)
+		if err != nil {
+			return nil, nil, err
+		}
+		r.routes = routes{namespaces, merged(given.Defaults, given.Overrides)["namespace-separator"]}
+		r.session = session
 	}
 	return header, r.session, nil
 }
@@ -139,8 +146,11 @@ func (r *rest) send(ctx context.Context, request endpoint.Request, result any) e
 // call sends a request for a path below /namespaces.
 func (r *rest) call(ctx context.Context, method, path string, body, result any) (ice.Properties, error) {
 	header, session, err := r.login(ctx)
-	request := endpoint.Request{Method: method, URL: strings.TrimRight(r.root+"/"+session["prefix"], "/") + "/namespaces" + path, Header: header}
-	if err == nil && body != nil {
+	if err != nil {
+		return nil, err
+	}
+	request := endpoint.Request{Method: method, URL: r.routes.url(path), Header: header}
+	if body != nil {
 		request.Body, err = json.Marshal(body)
 	}
 	if err != nil {
