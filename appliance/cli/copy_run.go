@@ -126,11 +126,15 @@ func (c *tableCopy) end(ctx context.Context, r *localRun, out master.Outcome) in
 // remedy is for a failed copy. left is the number of rows that it has left if it is a load.
 func (c *tableCopy) remedy(isLoad bool, left int64) string {
 	appended, cause := appendedBy(c.cause)
+	hasLeft := "the copy has left "
+	if partial, ok := errors.AsType[*master.PartialError](c.cause); ok && partial.Unconfirmed {
+		hasLeft = "the last commit is not known to have succeeded, so the copy has left between 0 and "
+	}
 	switch {
 	case left > 0:
-		return "the copy has left " + quantity(left, "row") + " in the target. To repeat it after fixing the cause, " + hazard.LeftRowsRemedy
+		return hasLeft + quantity(left, "row") + " in the target. To repeat it after fixing the cause, " + hazard.LeftRowsRemedy
 	case !isLoad && appended > 0 && !c.onlyNew:
-		return "the copy has left " + quantity(appended, "row") + " in the target, which the same command would add again: " +
+		return hasLeft + quantity(appended, "row") + " in the target, which the same command would add again: " +
 			"delete them first, or add --replace to replace all rows of the target"
 	}
 	return repeatRemedy(cause)

@@ -75,7 +75,7 @@ func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (O
 		left := r.publishedRows(ctx)
 		if remark := replaceRemark(ctx, r.local.Jobs.Notes(r.job.ID), r.job.ID, left); remark != "" {
 			message += remark
-			out.Err = &PartialError{Err: out.Err, Appended: appendedRows(left), remark: remark}
+			out.Err = &PartialError{Err: out.Err, Appended: appendedRows(left), Unconfirmed: isUnconfirmed(left), remark: remark}
 		}
 	}
 	metrics, err := json.Marshal(out.Counters)

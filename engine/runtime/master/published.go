@@ -161,7 +161,9 @@ type PartialError struct {
 	Err error
 	// Appended is the number of rows in the targets that a new job would add again.
 	Appended int64
-	remark   string
+	// Unconfirmed indicates that some of these rows may only be prepared, because the last commit is not known to have succeeded.
+	Unconfirmed bool
+	remark      string
 }
 
 // Error returns the cause, what the job has left, and the remedy for a job file.
@@ -174,6 +176,10 @@ func (e *PartialError) Parts() *advice.Message {
 
 // Unwrap returns the cause.
 func (e *PartialError) Unwrap() error { return e.Err }
+
+func isUnconfirmed(all []published) bool {
+	return slices.ContainsFunc(all, func(p published) bool { return p.rows > 0 && p.unconfirmed })
+}
 
 func appendedRows(all []published) (rows int64) {
 	for _, p := range all {
