@@ -1,7 +1,6 @@
 package s3
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -67,17 +66,6 @@ func Open(_ context.Context, c Config) (*Store, error) {
 }
 
 var amazonHost = lazyregexp.New(`://s3[.-](?:dualstack\.)?([a-z]+(?:-[a-z]+)+-[0-9]+)\.amazonaws\.com`)
-
-// region is the configured region, that of Amazon's host name, or the default.
-func region(c Config) string {
-	if c.Region != "" {
-		return c.Region
-	}
-	if m := amazonHost.FindStringSubmatch(c.Endpoint); m != nil {
-		return m[1]
-	}
-	return cmp.Or(amazon.DefaultRegion(), "us-east-1")
-}
 
 // Put implements storage.Store.
 func (s *Store) Put(ctx context.Context, name string, r io.Reader) (storage.Info, error) {

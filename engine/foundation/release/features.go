@@ -37,6 +37,8 @@ const (
 	SeaTunnelForms Feature = "0.5.0"
 	// HostedConnectors runs connectors of SeaTunnel from their jars.
 	HostedConnectors Feature = "0.5.0"
+	// ExclusiveCopies publishes a large file with a fixed name by a copy inside the store. An older node would publish it again.
+	ExclusiveCopies Feature = "0.5.0"
 	// VoteHandovers gives the vote of a node that is drained or stops to a spare.
 	VoteHandovers Feature = "0.5.0"
 )

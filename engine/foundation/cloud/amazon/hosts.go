@@ -2,6 +2,7 @@ package amazon
 
 import (
 	"cmp"
+	"net/url"
 	"os"
 	"slices"
 	"strings"
@@ -36,6 +37,15 @@ func isService(host string) bool {
 	return false
 }
 
+// IsOwnEndpoint reports whether a URL is that of one of Amazon's services. "" stands for the default endpoint, which is.
+func IsOwnEndpoint(endpoint string) bool {
+	if endpoint == "" {
+		return true
+	}
+	u, err := url.Parse(endpoint)
+	return err == nil && isService(u.Hostname())
+}
+
 // RegionOf returns the region in one of Amazon's host names, or "".
 func RegionOf(host string) string {
 	for _, label := range slices.Backward(labelsOf(host)) {
@@ -46,5 +56,5 @@ func RegionOf(host string) string {
 	return ""
 }
 
-// DefaultRegion returns the region of the environment, or "". That of a profile never counts: it would move existing jobs.
+// DefaultRegion returns the region of the environment, or "".
 func DefaultRegion() string { return cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION")) }

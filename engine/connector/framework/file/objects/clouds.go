@@ -25,7 +25,9 @@ func Azure(ctx context.Context, job plugin.Job, opts *option.Values, settings Se
 	if err != nil {
 		return nil, err
 	}
-	return New(store, c.Endpoint+"/"+c.Container, settings.names(""), job.Guard), nil
+	sys := New(store, c.Endpoint+"/"+c.Container, settings.names(""), job.Guard)
+	sys.copiesNew = job.Has(release.ExclusiveCopies)
+	return sys, nil
 }
 
 // GCS returns the file system for a plugin block of Google Cloud Storage. others is the option with more keys of the storage.

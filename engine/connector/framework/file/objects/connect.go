@@ -105,8 +105,16 @@ func S3(
 	if err != nil {
 		return nil, err
 	}
-	return New(store, c.Endpoint+"/"+c.Bucket, settings.names(others), job.Guard), nil
+	sys := New(store, c.Endpoint+"/"+c.Bucket, settings.names(others), job.Guard)
+	sys.misdirected = amazon.IsOwnEndpoint(c.Endpoint) && !amazon.IsOwnEndpoint(c.Login().UsedProfile(ctx).S3Endpoint)
+	if sys.misdirected && job.Log != nil {
+		job.Log.Warn(ignoredEndpoint)
+	}
+	return sys, nil
 }
+
+const ignoredEndpoint = "the endpoint_url of the AWS profile is ignored, so requests go to Amazon; to use that store, " +
+	"set AWS_ENDPOINT_URL_S3 for an s3:// URL, or fs.s3a.endpoint in a job"
 
 // OSS returns the file system for a plugin block of Alibaba Cloud's store.
 func OSS(ctx context.Context, job plugin.Job, opts *option.Values, settings Settings) (file.System, error) {

@@ -50,18 +50,18 @@ func (s *System) RenameNew(ctx context.Context, from, to string) error {
 	if err := s.guard.Remote("rename", s.Absolute(from)); err != nil {
 		return err
 	}
-	moved, client := key(from)+movedSuffix, s.bucket.Client()
+	moved := key(from) + movedSuffix
 	before, found, err := s.recall(ctx, moved)
 	if err != nil {
 		return err
 	}
 	if found {
-		writer, err := client.Writer(ctx, before.Key)
-		switch {
-		case err == nil && writer == before.Writer:
+		done, err := s.resumeMove(ctx, from, before)
+		if err != nil {
+			return err
+		}
+		if done {
 			return s.forget(ctx, from, moved)
-		case err != nil && !errors.Is(err, storage.ErrNotExist):
-			return s.wrap(s.bucket.Fail(ctx, "stat", before.Key, err))
 		}
 	}
 	if _, err := s.bucket.Stat(ctx, key(to)); err == nil { // stores that ignore conditions replace it
@@ -70,13 +70,51 @@ func (s *System) RenameNew(ctx context.Context, from, to string) error {
 		return s.wrap(err)
 	}
 	now := pending{Key: key(to), Writer: rand.Text()}
+	if _, copies := s.bucket.Client().(transfer.ExclusiveCopier); copies && s.copiesNew {
+		info, err := s.bucket.Stat(ctx, key(from))
+		if err != nil {
+			return s.wrap(err)
+		}
+		now.Copied = info.Size >= firstPart // a smaller file appears atomically, by one request
+	}
 	if err := s.remember(ctx, moved, now); err != nil {
 		return err
 	}
-	if err := s.copy(ctx, from, transfer.Target{Key: now.Key, Writer: now.Writer, Create: true}); err != nil {
+	if err := s.copyNew(ctx, from, now); err != nil {
 		return err
 	}
 	return s.forget(ctx, from, moved)
+}
+
+// resumeMove reports whether the target of an interrupted move has the file. Only the store recognizes its own copy, so that is repeated.
+func (s *System) resumeMove(ctx context.Context, from string, move pending) (done bool, _ error) {
+	if move.Copied {
+		err := s.copyNew(ctx, from, move)
+		if errors.Is(err, fs.ErrExist) {
+			return false, nil
+		}
+		return err == nil, err
+	}
+	writer, err := s.bucket.Client().Writer(ctx, move.Key)
+	if errors.Is(err, storage.ErrNotExist) {
+		return false, nil
+	}
+	return writer == move.Writer, s.wrap(s.bucket.Fail(ctx, "stat", move.Key, err))
+}
+
+// copyNew copies a file to the target of a move, or fails with fs.ErrExist.
+func (s *System) copyNew(ctx context.Context, from string, move pending) error {
+	copier, ok := s.bucket.Client().(transfer.ExclusiveCopier)
+	if !ok || !move.Copied {
+		return s.copy(ctx, from, transfer.Target{Key: move.Key, Writer: move.Writer, Create: true})
+	}
+	ctx, cancel := context.WithTimeout(ctx, transfer.RequestTimeout)
+	defer cancel()
+	err := copier.CopyNew(ctx, key(from), move.Key)
+	if errors.Is(err, storage.ErrExist) {
+		return taken(move.Key)
+	}
+	return s.wrap(s.bucket.Fail(ctx, "put", move.Key, err))
 }
 
 func taken(path string) error { return &fs.PathError{Op: "rename to", Path: path, Err: fs.ErrExist} }

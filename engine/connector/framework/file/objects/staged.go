@@ -34,7 +34,8 @@ type pending struct {
 	Key    string   `json:"key"`
 	Writer string   `json:"writer"`
 	Upload string   `json:"upload"`
-	Parts  []string `json:"parts,omitempty"` // their ETags. None as long as the file is being written
+	Parts  []string `json:"parts,omitempty"`  // their ETags. None as long as the file is being written
+	Copied bool     `json:"copied,omitempty"` // it is moved by CopyNew, so the target does not get Writer
 }
 
 // Stage implements file.Stager.

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/framework/file"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/pathguard"
 	"seikan/storage"
@@ -30,6 +31,8 @@ type System struct {
 	sending     chan struct{} // limits the parts that are sent at the same time
 	writable    sync.Map      // by prefix, see CanRename
 	conditional atomic.Bool   // the store is known to honor create-if-absent
+	copiesNew   bool          // all nodes can complete a move that is pending.Copied
+	misdirected bool          // it addresses Amazon with the keys of a profile for another store
 }
 
 // sendingAtOnce is the number of parts that a System sends at the same time, over all files.
@@ -99,6 +102,9 @@ func (s *System) hasFolder(ctx context.Context, name string) (found bool, err er
 		found = len(page) > 0
 		return !found, nil
 	})
+	if err != nil && s.misdirected { // a source fails here while it is inspected, which shows no warnings
+		return false, advice.Add(s.wrap(err), ignoredEndpoint)
+	}
 	return found, s.wrap(err)
 }
 
