@@ -20,7 +20,11 @@ func (b *bench) bridge() (err error) {
 	jobs := []string{"source { " + jdbc + "table_path = orders } }\nsink { Console { log.print.data = false } }",
 		fmt.Sprintf("source { LocalFile { path = %q, file_format_type = parquet } }\nsink { %s table = copied, generate_sink_sql = true } }", file, jdbc)}
 	b.printf("\n| Job | Rows | CPU s of Seikan and JVM | peak MiB of the JVM |\n|---|---|---|---|\n")
-	for _, rows := range []int64{b.sized(100_000), b.sized(400_000)} {
+	sizes := []int64{b.sized(100_000), b.sized(400_000)}
+	if b.dueling() {
+		sizes = sizes[1:]
+	}
+	for _, rows := range sizes {
 		err = cmp.Or(sql(fmt.Sprintf(`DROP TABLE IF EXISTS orders; CREATE TABLE orders AS SELECT id, (id %% 9973)::int customer, 'customer-' || id AS name, 'Reykjavík' city,
 (id / 100.0)::numeric(12,2) amount, id / 7::float8 score, id %% 2 = 0 paid, current_date - (id %% 900)::int AS day, localtimestamp + id * interval '1s' AS at, md5(id::text) note
 FROM generate_series(1::bigint, %d) id; ALTER TABLE orders ADD PRIMARY KEY (id)`, rows)), os.RemoveAll(file))
@@ -29,20 +33,34 @@ FROM generate_series(1::bigint, %d) id; ALTER TABLE orders ADD PRIMARY KEY (id)`
 		}
 		for i, name := range []string{"read", "write"} {
 			job, unwritten := b.job("bridge", "env {}\n"+jobs[i])
-			var all racer
-			for err = cmp.Or(err, unwritten); err == nil && len(all.runs) < rounds; {
+			if err := cmp.Or(err, unwritten); err != nil {
+				return err
+			}
+			run := func() (cost, error) {
 				jvm := make(chan cost, 1)
 				go func() { jvm <- watchJVM(e["JDBC_HOME"]) }()
 				own, err := b.once(func() error { return sql("DROP TABLE IF EXISTS copied") }, "env", "SEIKAN_JDBC_BRIDGE=always", "SEATUNNEL_HOME="+e["JDBC_HOME"], b.bin, "run", "-q", job)
 				if err != nil {
-					return err
+					return own, err
 				}
 				both := <-jvm
 				both.cpu += own.cpu
-				all.runs = append(all.runs, both)
+				both.wall, both.anon = own.wall, own.anon
+				return both, nil
 			}
-			if err != nil {
-				return err
+			if b.dueling() {
+				if err := b.duel("JDBC driver: "+name, run); err != nil {
+					return err
+				}
+				continue
+			}
+			var all racer
+			for range rounds {
+				c, err := run()
+				if err != nil {
+					return err
+				}
+				all.runs = append(all.runs, c)
 			}
 			b.printf("| %s | %s | %.2f | %.0f |\n", name, count(rows), all.median(cpu), all.median(rss))
 		}

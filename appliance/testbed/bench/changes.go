@@ -55,6 +55,9 @@ func (b *bench) changes() error {
 	b.printf("\n%s changes of a table with %s rows\n\n", count(rows/4), count(rows))
 	b.printf("| Source | Speed against the sink alone | Changes a second | CPU time per million | Lag: median, 95%% | Memory: snapshot |" +
 		" Memory: one transaction with all rows |\n|---|---|---|---|---|---|---|\n")
+	if b.dueling() {
+		return b.duelFollowed(to, rows)
+	}
 	var failed error
 	var memory []float64
 	for _, f := range b.followedTables() {
@@ -222,4 +225,94 @@ func (b *bench) measureLag(f *followed, arrived func(query string) func() (bool,
 		f.lag = append(f.lag, float64(time.Since(began).Microseconds())/1000)
 	}
 	return nil
+}
+
+// duelFollowed compares the builds with each kind of source.
+func (b *bench) duelFollowed(to database, rows int64) (failed error) {
+	if err := b.database("postgres17").waitForPausedClients(); err != nil {
+		return err
+	}
+	for _, f := range b.followedTables() {
+		if err := cmp.Or(f.run("CREATE TABLE items ("+followedColumns+")"), f.run(f.fill(1, rows))); err != nil {
+			return errors.Join(failed, err)
+		}
+		source := func(slot string) string {
+			return strings.Replace(f.source, "slot.name = "+f.db.name, "slot.name = "+slot, 1)
+		}
+		failed = errors.Join(failed, b.duelChanges(f.name, changeRoute{source, f.db, to, to}, rows))
+	}
+	return failed
+}
+
+// changeRoute leads from a table items to a PostgreSQL server.
+type changeRoute struct {
+	source     func(slot string) string // a block of a job file
+	from       database
+	to, direct database // the target's server, as the job and as the checks reach it
+}
+
+// duelChanges compares the builds at the snapshot of a table, and at backlogs that the last job of each applies to its own database.
+func (b *bench) duelChanges(name string, route changeRoute, rows int64) error {
+	replicas := map[string]replica{}
+	end := func(side string) {
+		if r, started := replicas[side]; started {
+			r.kill()
+			_ = r.db.Close(b.ctx) // it has only read
+		}
+	}
+	defer end(ourSide)
+	defer end(otherSide)
+	apply := func() (cost, error) {
+		c, err := b.reachVersion(replicas[b.side], route.from, rows)
+		return c, cmp.Or(err, replicas[b.side].pause())
+	}
+	err := b.duel(name+": CDC snapshot", func() (cost, error) {
+		end(b.side)
+		r, err := b.pausedReplica(route)
+		if err != nil {
+			return cost{}, err
+		}
+		replicas[b.side] = r
+		return apply()
+	})
+	if err != nil {
+		return err
+	}
+	version := 0
+	backlog := func(statements func() string) func() error {
+		return func() error {
+			version++
+			return cmp.Or(route.from.exec("%s", statements()), route.direct.exec("CHECKPOINT"))
+		}
+	}
+	small := backlog(func() string { return updates(version, rows) })
+	large := backlog(func() string { return fmt.Sprint("UPDATE items SET version = ", version) })
+	// The first backlog is not measured: it has the switch from the snapshot to the log.
+	if _, err := b.inTurns(b.other, 1, small, apply); err != nil {
+		return err
+	}
+	if err := b.duelRounds(name+": changes", rounds, small, apply); err != nil || route.to.addr != route.direct.addr {
+		return err
+	}
+	return b.duelRounds(name+": one large transaction", rounds, large, apply)
+}
+
+// pausedReplica starts a job of the build whose turn it is, with a new state, slot and target. The caller must end it.
+func (b *bench) pausedReplica(route changeRoute) (r replica, err error) {
+	direct := route.direct.sibling(b.side)
+	job, err := b.job(b.side, fmt.Sprintf(`env { job.mode = STREAMING, checkpoint.interval = 2000, checkpoint.timeout = 600000 }
+source { %s }
+sink { Jdbc { %s, generate_sink_sql = true, database = %s, table = public.items } }`,
+		route.source(b.newName()), route.to.sibling(b.side).jdbc(), b.side))
+	err = cmp.Or(err, b.forgetJobs(route.from), direct.recreate(), direct.exec("CREATE TABLE items (%s)", followedColumns))
+	if err != nil {
+		return r, err
+	}
+	if r.db, err = pgx.Connect(b.ctx, direct.url()); err != nil {
+		return r, err
+	}
+	if r.daemon, err = b.spawn(b.bin, "run", "-q", job); err != nil {
+		return r, errors.Join(err, r.db.Close(b.ctx))
+	}
+	return r, r.pause()
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -21,6 +22,9 @@ import (
 
 // checkpoints measures what taking checkpoints costs.
 func (b *bench) checkpoints() error {
+	if b.dueling() {
+		return errors.Join(b.duelLatency(1), b.duelLatency(3))
+	}
 	if err := b.generate(b.sized(2_000_000)); err != nil {
 		return err
 	}
@@ -34,6 +38,13 @@ func (b *bench) checkpoints() error {
 		b.printf("| of a stateless job, %d node(s), beyond the storage's own latency | %.1f | must ≤ 20, aim 5; %.1f in all, %.1f of it a write of the manifest's size |\n", n, took-put, took, put)
 	}
 	return b.stopped()
+}
+
+func (b *bench) duelLatency(nodes int) error {
+	return b.duel(fmt.Sprintf("A checkpoint in a cluster of %d", nodes), func() (cost, error) {
+		took, _, err := b.latency(nodes)
+		return cost{wall: took / 1000}, err
+	})
 }
 
 // latency runs a job on a cluster of n nodes. It returns the median duration of its checkpoints, and of writes
@@ -67,7 +78,7 @@ sink { Console { log.print.data = false } }`
 			Bytes                int
 		}
 	}
-	const wanted = 60
+	wanted := int(min(b.sized(60), 60))
 	each, size := map[int64]float64{}, 0 // ms
 	for deadline := time.Now().Add(time.Minute); len(each) < wanted; {
 		if time.Now().After(deadline) {
@@ -88,7 +99,9 @@ sink { Console { log.print.data = false } }`
 			}
 		}
 	}
-	put, err = putLatency(filepath.Join(dir, "own"), size)
+	if !b.dueling() {
+		put, err = putLatency(filepath.Join(dir, "own"), size)
+	}
 	return median(slices.Collect(maps.Values(each))), put, err
 }
 

@@ -72,8 +72,7 @@ func (p *comparison) output() string { return filepath.Join(p.scratch, "out.csv"
 
 // checked runs a command with an empty target, and then compares the target with the source.
 func (p *comparison) checked(l everydayLoad, args []string, limit time.Duration) (cost, error) {
-	state := filepath.Join(p.dir, "state")
-	if err := cmp.Or(os.RemoveAll(p.scratch), os.RemoveAll(state), os.Mkdir(p.scratch, 0o755), p.target.recreate()); err != nil {
+	if err := cmp.Or(os.RemoveAll(p.scratch), os.RemoveAll(p.state()), os.Mkdir(p.scratch, 0o755), p.target.recreate()); err != nil {
 		return cost{}, err
 	}
 	c, err := p.within(limit, args[0], args[1:]...)
@@ -84,6 +83,11 @@ func (p *comparison) checked(l everydayLoad, args []string, limit time.Duration)
 		return c, expect(p.digest)(p.duckQuery("%s '%s'", itemDigest, p.output()))
 	}
 	return c, expect(p.digest)(p.target.query(p.query))
+}
+
+// byProgram runs a load with the build whose turn it is.
+func (p *comparison) byProgram(l everydayLoad) (cost, error) {
+	return p.checked(l, append([]string{p.bin}, l.ours[1:]...), p.patience())
 }
 
 // standing is how a tool has done with its better settings.
@@ -125,6 +129,9 @@ func (p *comparison) better(l everydayLoad, choices []entrant) (*standing, error
 
 // compare measures a load with all tools. A peer that fails is left out, and is in the error.
 func (p *comparison) compare(l everydayLoad) (failed error) {
+	if p.dueling() {
+		return p.duel(l.target.path, func() (cost, error) { return p.byProgram(l) })
+	}
 	ours, err := p.better(l, []entrant{{ourName, defaults, l.ours}})
 	if err != nil {
 		return err

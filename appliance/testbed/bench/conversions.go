@@ -21,19 +21,31 @@ func (b *bench) conversions() error {
 	inputs := map[string]string{"csv": b.input, "parquet": b.input + ".parquet", "jsonl": b.input + ".jsonl"}
 	digest, err := b.duckQuery("COPY (FROM '%s') TO '%s'; COPY (FROM '%[1]s') TO '%[3]s'; %[4]s",
 		b.input, inputs["parquet"], inputs["jsonl"], fmt.Sprintf(lineitemDigest, inputs["parquet"]))
-	polarsStart, polarsErr := b.measure(nil, b.duck, "-c", "import polars")
-	duckStart, duckErr := b.measure(nil, b.duck, "-c", "import duckdb")
-	if err := errors.Join(err, polarsErr, duckErr); err != nil {
+	if err != nil {
 		return err
 	}
 	names := map[string]string{"csv": "CSV", "parquet": "Parquet", "jsonl": "JSON Lines"}
+	pairs := [][2]string{{"csv", "parquet"}, {"csv", "csv"}, {"csv", "jsonl"}, {"jsonl", "parquet"}, {"parquet", "csv"}, {"parquet", "parquet"}}
+	if b.dueling() {
+		for _, pair := range pairs {
+			to := filepath.Join(b.dir, "converted."+pair[1])
+			remove := func() error { return os.RemoveAll(to) }
+			check := func() error { return expect(digest)(b.duckQuery(lineitemDigest, to)) }
+			err = errors.Join(err, b.duelProgram(names[pair[0]]+" to "+names[pair[1]], remove, check, "copy", "-q", inputs[pair[0]], to))
+		}
+		return err
+	}
+	polarsStart, polarsErr := b.measure(nil, b.duck, "-c", "import polars")
+	duckStart, duckErr := b.measure(nil, b.duck, "-c", "import duckdb")
+	if err := errors.Join(polarsErr, duckErr); err != nil {
+		return err
+	}
 	scan := map[string]string{"csv": "scan_csv(%q, try_parse_dates=True)", "parquet": "scan_parquet(%q)", "jsonl": "scan_ndjson(%q)"}
 	sink := map[string]string{"csv": "sink_csv(%q)", "parquet": "sink_parquet(%q, compression='snappy')", "jsonl": "sink_ndjson(%q)"}
 	b.printf("\n%s rows. Speed compares CPU time.\n\n", count(b.rows))
 	b.printf("| Conversion | CPU time | Speed: DuckDB | Speed: Polars | Memory |\n|---|---|---|---|---|\n")
 	fromParquet := map[string]target{"csv": parquetToCSV, "parquet": parquetToParquet}
 	small := map[string]cost{}
-	pairs := [][2]string{{"csv", "parquet"}, {"csv", "csv"}, {"csv", "jsonl"}, {"jsonl", "parquet"}, {"parquet", "csv"}, {"parquet", "parquet"}}
 	for _, pair := range pairs {
 		from := inputs[pair[0]]
 		to := filepath.Join(b.dir, "converted."+pair[1])

@@ -14,6 +14,7 @@ import (
 type contest struct {
 	name, text string
 	rows       int64
+	toFile     bool
 	tools      []tool
 	must, goal float64 // times the speed of the slowest tool
 
@@ -37,7 +38,21 @@ func (b *bench) databases() error {
 	if err != nil {
 		return err
 	}
-	return b.compete(all, pg)
+	if !b.dueling() {
+		return b.compete(all, pg)
+	}
+	empty := func() error { return cmp.Or(b.removeOutput(), pg.exec("DROP TABLE IF EXISTS copied; CHECKPOINT")) }
+	for _, c := range all {
+		check := func() error { return expect(c.rows)(pg.query("SELECT count(*) FROM copied")) }
+		if c.toFile {
+			check = b.checkParquetOutput
+		}
+		job, err := b.job("contest", c.text)
+		if err := cmp.Or(err, b.duelProgram(c.name, empty, check, "run", "-q", job)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // contests fills the source tables.
@@ -72,7 +87,7 @@ func (b *bench) contests(rows int64, pg, my database) ([]*contest, error) {
 		{name: "PostgreSQL to Parquet, `parallelism = 2`", rows: b.rows, text: "env { parallelism = 2 }\n" + from(postgres, "public.small") +
 			fmt.Sprintf("sink { LocalFile { path = %q, tmp_path = %q, file_format_type = parquet, compress_codec = snappy, data_save_mode = DROP_DATA } }\n",
 				filepath.Join(b.dir, "out"), filepath.Join(b.dir, "tmp")),
-			tools: []tool{shell("COPY TO", pg.shell()+" -c 'COPY small TO STDOUT' >/dev/null"), parquet}, must: 0.75, goal: 0.95},
+			tools: []tool{shell("COPY TO", pg.shell()+" -c 'COPY small TO STDOUT' >/dev/null"), parquet}, toFile: true, must: 0.75, goal: 0.95},
 	}, nil
 }
 

@@ -60,6 +60,9 @@ INSERT INTO t SELECT %s FROM generate_series(1, %d) g; VACUUM ANALYZE t`, smallC
 	if err != nil {
 		return err
 	}
+	if b.dueling() {
+		return b.duelFollowers(db, rows)
+	}
 	all, err := b.followers(db)
 	if err != nil {
 		return err
@@ -105,13 +108,51 @@ INSERT INTO t SELECT %s FROM generate_series(1, %d) g; VACUUM ANALYZE t`, smallC
 	return nil
 }
 
+// duelFollowers compares the builds at the snapshot, and at backlogs that the last job of each writes.
+func (b *bench) duelFollowers(db database, rows int64) error {
+	all := map[string]*follower{}
+	end := func(side string) {
+		if f := all[side]; f != nil {
+			f.kill()
+		}
+	}
+	defer end(ourSide)
+	defer end(otherSide)
+	write := func() (cost, error) { return b.written(all[b.side], rows, rows) }
+	err := b.duel("CDC snapshot to JSON files", func() (cost, error) {
+		end(b.side)
+		f, err := b.ourFollower(db)
+		if err := cmp.Or(err, b.forgetJobs(db)); err != nil {
+			return cost{}, err
+		}
+		if f.daemon, err = b.spawn(f.args[0], f.args[1:]...); err != nil {
+			return cost{}, err
+		}
+		all[b.side] = f
+		return write()
+	})
+	if err != nil {
+		return err
+	}
+	if err := b.backlog(db, []*follower{all[otherSide], all[ourSide]}, 10, rows); err != nil { // the switch to the log
+		return err
+	}
+	return b.duelRounds(changesToJSON.path, rounds, func() error { return db.exec(updateBacklog, rows, rows) }, write)
+}
+
+func (b *bench) ourFollower(db database) (*follower, error) {
+	name := b.newName()
+	folder := filepath.Join(b.dir, name)
+	job, err := b.job("live", fmt.Sprintf(`env { job.mode = STREAMING, checkpoint.interval = 500, checkpoint.timeout = 600000 }
+source { Postgres-CDC { %s, table-names = ["%s.public.t"], slot.name = %s } }
+sink { LocalFile { path = %q, tmp_path = %q, file_format_type = json } }`, db.cdc(), db.name, name, folder, folder+"-staged"))
+	return &follower{entrant: entrant{ourName, defaults, []string{b.bin, "run", "-q", job}}, folder: folder, read: map[string]int64{}}, err
+}
+
 // followers returns Seikan, and then Debezium with each of its settings.
 func (b *bench) followers(db database) ([]*follower, error) {
-	folder := filepath.Join(b.dir, "ours")
-	job, err := b.job("live", fmt.Sprintf(`env { job.mode = STREAMING, checkpoint.interval = 500, checkpoint.timeout = 600000 }
-source { Postgres-CDC { %s, table-names = ["%s.public.t"], slot.name = ours } }
-sink { LocalFile { path = %q, tmp_path = %q, file_format_type = json } }`, db.cdc(), db.name, folder, filepath.Join(b.dir, "staged")))
-	all := []*follower{{entrant: entrant{ourName, defaults, []string{b.bin, "run", "-q", job}}, folder: folder, read: map[string]int64{}}}
+	ours, err := b.ourFollower(db)
+	all := []*follower{ours}
 	host, port, _ := strings.Cut(db.addr, ":")
 	for i, c := range []struct {
 		settings, properties string

@@ -77,6 +77,12 @@ func (b *bench) distantChanges(far database) error {
 	if err := cmp.Or(err, from.waitForPausedClients()); err != nil {
 		return err
 	}
+	if b.dueling() {
+		source := func(slot string) string {
+			return fmt.Sprintf("Postgres-CDC { %s, table-names = [%s.public.items], slot.name = %s }", from.cdc(), from.name, slot)
+		}
+		return b.duelChanges("20 ms away", changeRoute{source, from, far, from}, rows)
+	}
 	var replicas [2]replica
 	for i, to := range []database{from.sibling("near"), far} {
 		r := &replicas[i]

@@ -28,10 +28,31 @@ func (b *bench) floor() error {
 	p := b.comparison("postgres")
 	p.printHeading(count(rows) + " rows of 17 columns")
 	failed := p.againstPipe(integerKeyFloor, from, rows, "bigint")
+	if !b.dueling() {
+		failed = errors.Join(failed, p.memoryOfCopy(from))
+	}
 	if err := from.exec("ALTER TABLE items ALTER id TYPE uuid USING md5(id::text)::uuid; VACUUM ANALYZE items"); err != nil {
 		return errors.Join(failed, err)
 	}
 	return errors.Join(failed, p.againstPipe(uuidKeyFloor, from, rows, "uuid"))
+}
+
+// memoryOfCopy compares the memory of a copy with that of the earlier release.
+func (p *comparison) memoryOfCopy(from database) error {
+	earlier, err := earlierRelease()
+	if err != nil {
+		return err
+	}
+	load := everydayLoad{ours: p.copyCommand(from.url()+"/items", p.target.url()+"/items")}
+	runs, err := p.inTurns(earlier, rounds, nil, func() (cost, error) { return p.byProgram(load) })
+	if err != nil {
+		return err
+	}
+	then := typical(runs[otherSide])
+	p.printf("| %s | %s %s | %.1f s | %.1f s | %.0f MiB | %s | %d | %s | |\n", integerKeyFloor.path, ourName, earlierVersion,
+		then.wall, then.cpu, then.rss, spread(ratios(runs[otherSide], runs[ourSide], wall)), rounds, defaults)
+	p.figure(copyMemory, p.filled, ratios(runs[ourSide], runs[otherSide], anon))
+	return nil
 }
 
 // againstPipe compares with a pipe of binary COPY into a table without indexes, after which the key is built.

@@ -27,6 +27,12 @@ id / 7 score, id %% 2 = 0 paid, date '2022-01-01' + (id %% 900)::int shipped, ma
 		}
 		toHive, hiveErr := job("hive", fmt.Sprintf(`Hive { metastore_uri = %q, table_name = "default.t%d"`, b.env["HIVE_METASTORE_URI"], i))
 		toFiles, err := job("files", fmt.Sprintf("LocalFile { path = %q, have_partition = %t", filepath.Join(b.dir, fmt.Sprint("hive", i)), c.partitioned))
+		if b.dueling() {
+			if err := cmp.Or(err, hiveErr, b.duelProgram("Hive, "+c.name, nil, nil, "run", "-q", toHive)); err != nil {
+				return err
+			}
+			continue
+		}
 		var own racer
 		var ratios []float64
 		keep := func() error { return nil }

@@ -41,7 +41,17 @@ func (b *bench) icebergChanges() error {
 	}
 	defer python.Close()
 	l := lakeBench{b, python}
-	return errors.Join(l.follow("small", 100*b.sized(5000), b.sized(100), 200, 100), l.follow("large", 100*b.sized(20_000), 3, 10*b.sized(20_000), 2000))
+	follow := func(table string, rows, statements, changes int64, intervalMS int) error {
+		if !b.dueling() {
+			_, err := l.follow(table, rows, statements, changes, intervalMS)
+			return err
+		}
+		return b.duel("CDC to Iceberg, "+table+" commits", func() (cost, error) {
+			c, err := l.follow(b.newName(), rows, statements, changes, intervalMS)
+			return c, cmp.Or(err, b.forgetJobs(b.database("postgres")))
+		})
+	}
+	return errors.Join(follow("small", 100*b.sized(5000), b.sized(100), 200, 100), follow("large", 100*b.sized(20_000), 3, 10*b.sized(20_000), 2000))
 }
 
 func (l lakeBench) sink(table string) string {
@@ -55,6 +65,14 @@ func (l lakeBench) appends(small int64) error {
 	generate := func(rows int64) error {
 		_, err := l.python.Run("db.sql(%q).to_parquet(%q)", fmt.Sprintf(lakeOrders, rows), input)
 		return err
+	}
+	const counted = `print(db.sql(f"SELECT count(id) FROM iceberg_scan('{load('default.appended').metadata_location}')").fetchone()[0], end="")`
+	if l.dueling() {
+		if err := cmp.Or(err, generate(10*small)); err != nil {
+			return err
+		}
+		err := l.duelProgram(parquetToIceberg.path, nil, nil, "run", "-q", job)
+		return cmp.Or(err, expect(2*int64(rounds)*10*small)(l.python.Run(counted)))
 	}
 	if err := cmp.Or(err, generate(small)); err != nil {
 		return err
@@ -78,7 +96,6 @@ print(time.time() - began, time.process_time() - used)`, input)
 		}
 		ours, theirs = append(ours, run), append(theirs, tool)
 	}
-	const counted = `print(db.sql(f"SELECT count(id) FROM iceberg_scan('{load('default.appended').metadata_location}')").fetchone()[0], end="")`
 	version, err := l.python.Run("import pyiceberg; print(pyiceberg.__version__, end='')")
 	if err := cmp.Or(err, expect(small+2*int64(rounds)*rows)(l.python.Run(counted))); err != nil {
 		return err
@@ -90,7 +107,7 @@ print(time.time() - began, time.process_time() - used)`, input)
 }
 
 // follow copies a table, and then updates scattered rows, waiting for the commit of each statement. DuckDB then scans the result and a fresh copy.
-func (l lakeBench) follow(table string, rows, statements, changes int64, intervalMS int) error {
+func (l lakeBench) follow(table string, rows, statements, changes int64, intervalMS int) (cost, error) {
 	e := l.env
 	sql := func(text string, args ...any) error {
 		return said(exec.Command("psql", e["POSTGRES_URL"], "-c", fmt.Sprintf(text, args...)))
@@ -100,7 +117,7 @@ source { Postgres-CDC { base-url = "jdbc:postgresql://%s/%s", username = %s, pas
 %s`, intervalMS, e["POSTGRES_ADDR"], e["POSTGRES_DB"], e["POSTGRES_USER"], e["POSTGRES_PASSWORD"], table, l.sink(table)))
 	fresh, unwritten := l.job("fresh", "env {}\n"+strings.Replace(l.sink(table), "sink", "source", 1)+"\n"+l.sink(table+"_fresh"))
 	if err = cmp.Or(err, unwritten, sql("CREATE TABLE %s AS "+lakeOrders+"; ALTER TABLE %[1]s ADD PRIMARY KEY (id)", table, rows)); err != nil {
-		return err
+		return cost{}, err
 	}
 	written := func(n int64) func() (bool, error) {
 		return func() (bool, error) {
@@ -110,7 +127,7 @@ print(sum(int(s["summary"].get("added-records", 0)) for s in all if s["summary"]
 			return out == "True\n", nil
 		}
 	}
-	_, err = l.until(job, nil, written(rows/2), func(peak func() float64) error {
+	c, err := l.until(job, nil, written(rows/2), func(peak func() float64) error {
 		err := l.wait(time.Millisecond, written(rows))
 		for i := int64(1); i <= statements && err == nil; i++ {
 			err = cmp.Or(sql("UPDATE %s SET customer = -customer WHERE id = ANY (ARRAY(SELECT generate_series(%d, %d, %d)))", table, i, rows, rows/changes), l.wait(time.Millisecond, written(rows+i*changes)))
@@ -122,7 +139,7 @@ print(sum(int(s["summary"].get("added-records", 0)) for s in all if s["summary"]
 		_, err = l.once(nil, l.bin, "run", "-q", fresh)
 	}
 	if err != nil {
-		return err
+		return cost{}, err
 	}
 	out, err := l.python.Run(`import statistics, time
 def scan(t):
@@ -135,5 +152,5 @@ assert all(a[1] == b[1] and a[1][0] == %d for a, b in pairs), pairs
 ratios, summary = [a[0] / b[0] for a, b in pairs], tables[0].current_snapshot().summary
 print(f"  DuckDB's scan: {statistics.median(ratios):.2f} × that of a fresh table ({min(ratios):.2f} to {max(ratios):.2f}); {summary['total-data-files']} data and {summary['total-delete-files']} delete files")`, table, rounds, rows)
 	l.printf("%s", out)
-	return err
+	return c, err
 }

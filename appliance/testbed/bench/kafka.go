@@ -75,6 +75,13 @@ sink { Kafka { bootstrap.servers = %[1]q, topic = %[3]q, semantics = EXACTLY_ONC
 		}
 		return c, err
 	}
+	if b.dueling() {
+		rows = 10 * small
+		if err := fillTopic(ctx, client, small, rows); err != nil {
+			return err
+		}
+		return b.duel(kafkaToKafka.path, func() (cost, error) { return run(b.bin, "run", "-q", job) })
+	}
 	before, err := run(b.bin, "run", "-q", job)
 	if err != nil {
 		return err

@@ -6,7 +6,6 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -23,7 +22,7 @@ var january = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // listing measures the memory of a job whose path has many objects. They are not stored: a stand-in for S3 lists them, and the job
 // is stopped after it has read some.
-func (b *bench) listing(count int64) error {
+func (b *bench) listing(count int64) (cost, error) {
 	bucket := &manyObjects{count: count, enough: make(chan struct{})}
 	server := httptest.NewServer(bucket)
 	defer server.Close()
@@ -32,28 +31,32 @@ source { S3File { bucket = "s3a://many", fs.s3a.endpoint = %q, access_key = a, s
 sink { Assert { rules { row_rules = [ { rule_type = MIN_ROW, rule_value = 1 } ] } } }
 `, server.URL))
 	if err != nil {
-		return err
+		return cost{}, err
 	}
 	c := exec.Command(b.bin, "run", "-q", job)
-	c.Env = append(os.Environ(), "SEIKAN_STATE_DIR="+filepath.Join(b.dir, "state"))
+	c.Env = append(os.Environ(), "SEIKAN_STATE_DIR="+b.state())
 	var out strings.Builder
 	c.Stdout, c.Stderr = &out, &out
 	if err := c.Start(); err != nil {
-		return err
+		return cost{}, err
 	}
+	began := time.Now()
+	peak := watchMemory(c.Process.Pid)
+	defer peak()
 	ended := make(chan error, 1)
 	go func() { ended <- c.Wait() }()
 	select {
 	case err := <-ended:
-		return fmt.Errorf("the job ended after %d of %d objects: %w\n%s", bucket.read.Load(), count, err, out.String())
+		return cost{}, fmt.Errorf("the job ended after %d of %d objects: %w\n%s", bucket.read.Load(), count, err, out.String())
 	case <-bucket.enough:
 	}
 	if err := c.Process.Kill(); err != nil {
-		return err
+		return cost{}, err
 	}
 	<-ended
 	b.printf("| a path on S3 with %d objects | | | %.0f MiB |\n", count, float64(c.ProcessState.SysUsage().(*syscall.Rusage).Maxrss)/1024)
-	return nil
+	used := c.ProcessState.UserTime() + c.ProcessState.SystemTime()
+	return cost{wall: time.Since(began).Seconds(), cpu: used.Seconds(), anon: peak()}, nil
 }
 
 // manyObjects answers requests to S3 as if a bucket had many equal objects in 1000 folders.

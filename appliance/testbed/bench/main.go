@@ -28,7 +28,8 @@ type group struct {
 	// disposable servers start sooner and sync nothing. That suits a group that does not compare elapsed times.
 	disposable bool
 	charted    bool // its bars are in the chart
-	long       bool // its time limit grows with the rounds
+	long       bool // its time limit is higher
+	noDuel     bool // -against leaves it out
 }
 
 // groups run in this order: first those with targets, then the others.
@@ -48,9 +49,9 @@ var groups = []group{
 	{name: "clickhouse", measure: (*bench).clickhouse, servers: []string{"clickhouse"}},
 	{name: "iceberg", measure: (*bench).iceberg, servers: []string{"iceberg"}, disposable: true},
 	{name: "rabbitmq", measure: (*bench).rabbitmq, servers: []string{"rabbitmq"}},
-	{name: "hosted", measure: (*bench).hosted, servers: []string{"seatunnel", "connectorjars"}},
+	{name: "hosted", measure: (*bench).hosted, servers: []string{"seatunnel", "connectorjars"}, noDuel: true},
 
-	{name: "seatunnel", measure: (*bench).seatunnel, servers: []string{"seatunnel", "postgres", "mysql56"}, long: true},
+	{name: "seatunnel", measure: (*bench).seatunnel, servers: []string{"seatunnel", "postgres", "mysql56"}, long: true, noDuel: true},
 	{name: "table", measure: (*bench).table},
 	{name: "databases", measure: (*bench).databases, servers: []string{"postgres", "mysql"}},
 	{name: "objects", measure: (*bench).objects, servers: []string{"s3"}},
@@ -61,13 +62,13 @@ var groups = []group{
 	{name: "bridge", measure: (*bench).bridge, servers: []string{"jdbc", "postgres"}},
 	{name: "clickhouse-cdc", measure: (*bench).clickhouseChanges, servers: []string{"clickhouse", "postgres"}},
 	{name: "iceberg-cdc", measure: (*bench).icebergChanges, servers: []string{"iceberg", "postgres"}, disposable: true},
-	{name: "storage", measure: (*bench).storage, servers: []string{"s3"}},
+	{name: "storage", measure: (*bench).storage, servers: []string{"s3"}, noDuel: true},
 	{name: "checkpoints", measure: (*bench).checkpoints},
-	{name: "analysts", measure: (*bench).analysts},
+	{name: "analysts", measure: (*bench).analysts, noDuel: true},
 }
 
 // rounds is how often a job and its baseline alternate.
-var rounds = 3
+var rounds = 5
 
 // bench is what a group works with.
 type bench struct {
@@ -78,6 +79,10 @@ type bench struct {
 	duck     string            // a Python with DuckDB and Polars
 	result   *result           // of the group
 
+	other    string // the program of -against
+	side     string // whose program bin is
+	profiles string // the folder for CPU profiles, or empty
+
 	input string // the file of generate
 	rows  int64  // in that file
 }
@@ -87,14 +92,15 @@ func main() {
 	for _, g := range groups {
 		names = append(names, g.name)
 	}
-	var b bench
+	b := bench{side: ourSide}
 	flag.StringVar(&b.dir, "dir", "build/bench", "where data and results go")
 	flag.StringVar(&b.bin, "bin", "bin/seikan", "the program")
 	flag.Float64Var(&b.scale, "scale", 1, "a factor for all sizes")
 	flag.IntVar(&rounds, "rounds", rounds, "how often a job and its baseline alternate")
 	only := flag.String("only", "", "some of these groups, separated by commas: "+strings.Join(names, ", "))
 	install := flag.Bool("install", false, "install what the groups need, and measure nothing")
-	against := flag.String("against", "", "another build of the program: compares the CPU time of jobs with Sql, and nothing else")
+	flag.StringVar(&b.other, "against", "", "compare with this program or commit instead of the peers")
+	profile := flag.String("profile", "", "run without the peers, and write the program's merged CPU profile to this file")
 	kind := flag.String("move", "", "put a gigabyte to that kind of store: what a measured process does")
 	server := flag.String("copy", "", "copy a topic on that Kafka broker: what a measured process does")
 	flag.Parse()
@@ -107,8 +113,8 @@ func main() {
 		err = copyTopic(*server)
 	case *install:
 		err = installFor(chosen)
-	case *against != "":
-		err = b.run([]group{{name: "against", measure: func(b *bench) error { return b.against(*against) }}})
+	case *profile != "":
+		err = b.profile(chosen, *profile)
 	default:
 		err = b.run(chosen)
 	}
@@ -159,6 +165,12 @@ func (b bench) run(chosen []group) (err error) {
 	if b.bin, err = filepath.Abs(b.bin); err != nil {
 		return err
 	}
+	if b.dueling() {
+		if b.other, err = findBuild(b.other); err != nil {
+			return err
+		}
+		b.dir = filepath.Join(b.dir, "against")
+	}
 	if b.env, err = parts.Start("peers"); err != nil {
 		return err
 	}
@@ -174,6 +186,10 @@ func (b bench) run(chosen []group) (err error) {
 			break
 		}
 		fmt.Printf("\n## %s\n", g.name)
+		if b.dueling() && g.noDuel {
+			fmt.Println("This group cannot compare two builds.")
+			continue
+		}
 		began := time.Now()
 		b.result = &result{Figures: map[string]string{}, Growth: map[string]string{}}
 		if err := b.runGroup(g); err != nil {
@@ -227,9 +243,9 @@ func (b bench) runGroup(g group) (err error) {
 	if err := b.printVersions(g.servers); err != nil {
 		return err
 	}
-	limit := 3 * b.patience()
+	limit := time.Duration(max(rounds, 3)) * b.patience()
 	if g.long {
-		limit *= time.Duration(rounds + 1)
+		limit *= 4
 	}
 	var cancel func()
 	b.ctx, cancel = context.WithTimeoutCause(b.ctx, limit, errTooSlow)

@@ -65,6 +65,9 @@ func (b *bench) rabbitmq() error {
 		return run, cmp.Or(err, expect(rows)(b.duckQuery("SELECT count(DISTINCT id) FROM '%s/out/**/*.parquet'", b.dir)))
 	}
 	rows := b.sized(50_000)
+	if b.dueling() {
+		return b.duel(rabbitMQBatch.path, func() (cost, error) { return ours(rows) })
+	}
 	var jobs, consumers []cost
 	for range rounds {
 		run, runErr := ours(rows)
@@ -102,6 +105,12 @@ func (b *bench) messages() error {
 		{"JSON Lines to InfluxDB", file, points + ", key_time = id, key_tags = [city]", influxPrelude, dsn, "empty()", "fill()"},
 		{"InfluxDB to Parquet", points, b.parquetSink(), influxPrelude, dsn, "", "drain()"},
 	} {
+		if b.dueling() {
+			if err := b.duel(c.name, func() (cost, error) { return b.byJob(c) }); err != nil {
+				return err
+			}
+			continue
+		}
 		var jobs, tools []cost
 		for range rounds {
 			tool, toolErr := b.byScript(c)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -45,6 +46,11 @@ func (b *bench) mongodb() (err error) {
 		return exec.Command(e["PEERS_MONGO_PYTHON"], "-c", mongoConnect+script, e["MONGODB_URL"], e["POSTGRES_URL"], fmt.Sprint(rows), file)
 	}
 	remove := func() error { return os.RemoveAll(file) }
+	orders := e["MONGODB_URL"] + "/bench/orders?authSource=admin"
+	if b.dueling() {
+		check := func() error { return said(python(mongoCount, 4*rows)) }
+		return cmp.Or(said(python(mongoFill, 4*rows)), b.duelProgram("MongoDB to Parquet", remove, check, "copy", "-q", orders, file))
+	}
 	b.printf("\n| Documents | wall s | CPU s | peak MiB | CPU speed against PyMongoArrow |\n|---|---|---|---|---|\n")
 	for _, n := range []int64{rows, 4 * rows} {
 		var own racer
@@ -52,7 +58,7 @@ func (b *bench) mongodb() (err error) {
 		for err = said(python(mongoFill, n)); len(ratios) < rounds && err == nil; {
 			export := python(mongoExport, n)
 			tool, toolErr := b.once(remove, export.Path, export.Args[1:]...)
-			run, runErr := b.once(remove, b.bin, "copy", "-q", e["MONGODB_URL"]+"/bench/orders?authSource=admin", file)
+			run, runErr := b.once(remove, b.bin, "copy", "-q", orders, file)
 			own.runs = append(own.runs, run)
 			ratios = append(ratios, tool.cpu/run.cpu)
 			err = errors.Join(toolErr, runErr, said(python(mongoCount, n)))

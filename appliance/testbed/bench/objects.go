@@ -71,7 +71,12 @@ func (b *bench) objects() error {
 			return err
 		}
 	}
-	return b.listing(b.sized(100_000))
+	list := func() (cost, error) { return b.listing(b.sized(100_000)) }
+	if b.dueling() {
+		return b.duel("A path on S3 with many objects", list)
+	}
+	_, err = list()
+	return err
 }
 
 // s3 returns a plugin block with files of the test server.
@@ -86,6 +91,9 @@ func (b *bench) parquetFromS3() error {
 		b.fileSink("lineitem", "parquet", ", compress_codec = snappy"))
 	if err != nil {
 		return err
+	}
+	if b.dueling() {
+		return b.duelProgram("S3 Parquet to local Parquet", b.removeOutput, b.checkParquetOutput, "run", "-q", job)
 	}
 	duck := fmt.Sprintf(`import duckdb, duckdb_extension_httpfs as httpfs
 c = duckdb.connect()
@@ -117,6 +125,9 @@ func (b *bench) twoReaders(name, source string) error {
 		readers[i] = &racer{name: fmt.Sprintf("%s: `parallelism = %d`", name, i+1), args: []string{b.bin, "run", "-q", job}}
 	}
 	one, two := readers[0], readers[1]
+	if b.dueling() {
+		return b.duelProgram(name, nil, nil, two.args[1:]...)
+	}
 	ratio, err := b.race(one, two)
 	if err != nil {
 		return err

@@ -166,6 +166,9 @@ ANALYZE TABLE items; FLUSH TABLES items FOR EXPORT`, file)
 // alone runs Seikan once for each load that has a target.
 func (p *itemsBench) alone(loads []everydayLoad, rows int64) (map[target]cost, error) {
 	costs := map[target]cost{}
+	if p.dueling() {
+		return costs, nil
+	}
 	if err := p.fill(rows); err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 )
@@ -24,11 +26,12 @@ var errTooSlow = errors.New("stopped at the time limit")
 // cost is the resource usage of a process.
 type cost struct {
 	wall, cpu float64 // seconds
-	rss       float64 // MiB
+	rss, anon float64 // MiB at the peak: all resident memory, and its anonymous part
 }
 
 func wall(c cost) float64 { return c.wall }
 func cpu(c cost) float64  { return c.cpu }
+func anon(c cost) float64 { return c.anon }
 func rss(c cost) float64  { return c.rss }
 
 // each returns one measure of all runs.
@@ -42,7 +45,7 @@ func each(runs []cost, of func(cost) float64) []float64 {
 
 // typical returns the median times and the highest memory of some runs.
 func typical(runs []cost) cost {
-	return cost{median(each(runs, wall)), median(each(runs, cpu)), slices.Max(each(runs, rss))}
+	return cost{median(each(runs, wall)), median(each(runs, cpu)), slices.Max(each(runs, rss)), slices.Max(each(runs, anon))}
 }
 
 // ratios divides x by y, round by round. A side that has run only once counts for every round.
@@ -102,17 +105,51 @@ func (b *bench) within(limit time.Duration, name string, args ...string) (cost, 
 	var out bytes.Buffer
 	c.Stdout, c.Stderr = &out, &out
 	began := time.Now()
-	if err := c.Run(); err != nil {
+	if err := c.Start(); err != nil {
+		return cost{}, err
+	}
+	peak := watchMemory(c.Process.Pid)
+	defer peak()
+	if err := c.Wait(); err != nil {
 		return cost{}, fmt.Errorf("%s %s: %w\n%s", name, strings.Join(args, " "), errors.Join(err, context.Cause(ctx)), ending(out.Bytes()))
 	}
 	return cost{time.Since(began).Seconds(), (c.ProcessState.UserTime() + c.ProcessState.SystemTime()).Seconds(),
-		float64(c.ProcessState.SysUsage().(*syscall.Rusage).Maxrss) / 1024}, nil
+		float64(c.ProcessState.SysUsage().(*syscall.Rusage).Maxrss) / 1024, peak()}, nil
+}
+
+// watchMemory samples the anonymous memory of a process, because the kernel records no peak of it. The function that it returns
+// ends the sampling, and returns the peak in MiB.
+func watchMemory(pid int) func() float64 {
+	file, err := os.Open(fmt.Sprintf("/proc/%d/statm", pid))
+	if err != nil { // the process has ended
+		return func() float64 { return 0 }
+	}
+	result := make(chan int, 1)
+	go func() {
+		text := make([]byte, 128)
+		for peak := 0; ; time.Sleep(5 * time.Millisecond) {
+			n, _ := file.ReadAt(text, 0) // nothing once the file is closed
+			var size, resident, shared int
+			if _, err := fmt.Sscan(string(text[:n]), &size, &resident, &shared); err != nil {
+				result <- peak
+				return
+			}
+			peak = max(peak, resident-shared)
+		}
+	}()
+	return sync.OnceValue(func() float64 {
+		_ = file.Close() // it was only read
+		return float64(<-result*os.Getpagesize()) / (1 << 20)
+	})
 }
 
 // command returns a command that is killed with its children when ctx ends.
 func (b *bench) command(ctx context.Context, name string, args ...string) *exec.Cmd {
 	c := exec.CommandContext(ctx, name, args...)
-	c.Env = append(os.Environ(), "SEIKAN_STATE_DIR="+filepath.Join(b.dir, "state"))
+	c.Env = append(os.Environ(), "SEIKAN_STATE_DIR="+b.state())
+	if b.profiles != "" {
+		c.Env = append(c.Env, "SEIKAN_CPU_PROFILE="+b.profiles)
+	}
 	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
 	c.WaitDelay = 5 * time.Second
@@ -137,6 +174,9 @@ func (b *bench) spawn(name string, args ...string) (*daemon, error) {
 	defer log.Close()
 	ctx, cancel := context.WithCancel(b.ctx)
 	c := b.command(ctx, name, args...)
+	if b.profiles != "" { // a killed process writes no profile
+		c.Cancel = func() error { return errors.Join(c.Process.Signal(syscall.SIGTERM), c.Process.Signal(syscall.SIGCONT)) }
+	}
 	c.Stdout, c.Stderr = log, log
 	if err := c.Start(); err != nil {
 		cancel()
@@ -187,19 +227,21 @@ func (b *bench) catchUp(d *daemon, ready func() (bool, error)) (cost, error) {
 	if err := d.resume(); err != nil {
 		return cost{}, err
 	}
+	peak := watchMemory(d.pid)
 	var c cost
 	err = b.wait(10*time.Millisecond, func() (bool, error) {
 		used, err := cpuOf(d.pid)
-		c = cost{time.Since(began).Seconds(), used - before, d.peak()}
+		c = cost{wall: time.Since(began).Seconds(), cpu: used - before, rss: d.peak()}
 		if err != nil || c.rss == 0 {
 			return false, errors.Join(err, errors.New("the process has ended"))
 		}
 		return ready()
 	})
+	c.anon = peak()
 	return c, d.explain(err)
 }
 
-// until runs a job until ready returns true, calls then, and ends the job.
+// until runs a job until ready returns true, calls then, and ends the job. Only in a duel does the cost include then.
 func (b *bench) until(conf string, flags []string, ready func() (bool, error), then func(peak func() float64) error) (cost, error) {
 	job, err := b.spawn(b.bin, append([]string{"run", "-q", conf}, flags...)...)
 	if err != nil {
@@ -210,7 +252,16 @@ func (b *bench) until(conf string, flags []string, ready func() (bool, error), t
 	if err != nil || then == nil {
 		return c, err
 	}
-	return c, job.explain(then(job.peak))
+	if !b.dueling() {
+		return c, job.explain(then(job.peak))
+	}
+	began := time.Now()
+	peak := watchMemory(job.pid)
+	failed := then(job.peak)
+	c.wall += time.Since(began).Seconds()
+	c.cpu, err = cpuOf(job.pid)
+	c.anon = max(c.anon, peak())
+	return c, job.explain(cmp.Or(failed, err))
 }
 
 // wait calls ready at an interval until it returns true or fails.

@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
@@ -36,7 +35,7 @@ SET maintenance_work_mem = '512MB'; ALTER TABLE events ADD PRIMARY KEY (id); CRE
 	const query = "SELECT * FROM events WHERE created >= '2024-06-01' AND created < '2024-06-02'"
 	psql := append(pg.client(), "-o", b.baselineCSV(), "-c", "COPY ("+query+") TO STDOUT (FORMAT csv)")
 	ours, theirs, err := b.filterBeside(oneDay, fmt.Sprintf(`Jdbc { %s, table_path = "public.events" }`, pg.jdbc()), query, psql)
-	if err != nil {
+	if err != nil || b.dueling() {
 		return err
 	}
 	var extra []float64
@@ -57,7 +56,7 @@ func (b *bench) readSortedParquet(rows int64) error {
 	duck := b.duckSQL(query)
 	source := fmt.Sprintf("LocalFile { path = %q, file_format_type = parquet }", file)
 	ours, theirs, err := b.filterBeside(sortedParquet, source, "SELECT id, price FROM dual "+where, append([]string{b.duck}, duck...))
-	if err != nil {
+	if err != nil || b.dueling() {
 		return err
 	}
 	for i := range theirs {
@@ -94,8 +93,22 @@ sink { LocalFile { path = %q, tmp_path = %q, file_format_type = csv } }`, source
 	if err != nil {
 		return nil, nil, err
 	}
+	check := func() error {
+		const digest = "SELECT count(*), sum(column0) FROM read_csv('%s', header = false)"
+		want, err := b.duckQuery(digest, b.baselineCSV())
+		if err != nil {
+			return err
+		}
+		return expect(want)(b.duckQuery(digest, filepath.Join(out, "*.csv")))
+	}
+	if b.dueling() {
+		if _, err := b.once(nil, baseline[0], baseline[1:]...); err != nil { // for the check
+			return nil, nil, err
+		}
+		return nil, nil, b.duelProgram(t.path, b.removeOutput, check, "run", "-q", job)
+	}
 	for range rounds {
-		our, ourErr := b.once(func() error { return os.RemoveAll(out) }, b.bin, "run", "-q", job)
+		our, ourErr := b.once(b.removeOutput, b.bin, "run", "-q", job)
 		their, theirErr := b.once(nil, baseline[0], baseline[1:]...)
 		if err := cmp.Or(ourErr, theirErr); err != nil {
 			return nil, nil, err
@@ -105,10 +118,5 @@ sink { LocalFile { path = %q, tmp_path = %q, file_format_type = csv } }`, source
 	}
 	our, their := typical(ours), typical(theirs)
 	b.printf("| %s | %.3f s | %.3f s | %.3f s | %.3f s |\n", t.path, our.wall, our.cpu, their.wall, their.cpu)
-	const digest = "SELECT count(*), sum(column0) FROM read_csv('%s', header = false)"
-	want, err := b.duckQuery(digest, b.baselineCSV())
-	if err != nil {
-		return nil, nil, err
-	}
-	return ours, theirs, expect(want)(b.duckQuery(digest, filepath.Join(out, "*.csv")))
+	return ours, theirs, check()
 }

@@ -40,24 +40,26 @@ var (
 	farChanges         = target{"20 ms away: changes", "Speed against no delay", 0.7, 0.9}
 	postgresToCSV      = target{"PostgreSQL to CSV", "Speed against `COPY TO` in psql", 0.9, 1.2}
 	changesToJSON      = target{"Changes to JSON files", "CPU time against Debezium", 0.12, 0.07}
-	parquetToParquet   = target{"Parquet to Parquet", "CPU time against Polars", 1, 0.5}
+	parquetToParquet   = target{"Parquet to Parquet", "CPU time against Polars", 0.9, 0.5}
 	parquetToCSV       = target{"Parquet to CSV", "CPU time against Polars", 0.8, 0.5}
 	manyTables         = target{"1,000 tables", "Time against `pg_dump \\| psql`", 1.1, 0.7}
 	manyTablesChanges  = target{"CDC of 1,000 tables", "Time against logical replication", 1.1, 0.7}
-	oneRowJob          = target{"A one-row job", "Time against `" + earlierCommit + "`", 1, 0.6}
+	oneRowJob          = target{"A one-row job", "Time against " + earlierVersion, 0.65, 0.4}
+	copyMemory         = target{"Copy of one large table", "Anonymous memory against " + earlierVersion, 0.6, 0.3}
 	largeTransaction   = target{"CDC of one large transaction", "Memory in MiB", 250, 200}
 	mySQLChanges       = target{"MySQL CDC", "Speed against the sink alone", 0.85, 0.95}
-	kafkaToKafka       = target{"Kafka to Kafka", "Speed against a loop that copies bytes", 0.75, 0.9}
+	kafkaToKafka       = target{"Kafka to Kafka", "Speed against a loop that copies bytes", 0.8, 1}
 	clickHouseOnce     = target{"ClickHouse, exactly once", "Speed against its own INSERT", 0.8, 1}
 	parquetToIceberg   = target{"Parquet to Iceberg", "CPU speed against PyIceberg", 1, 1.5}
 	rabbitMQBatch      = target{"RabbitMQ in batch mode", "Speed against pika", 1, 3}
+	warmJobs           = target{"The closest warm job", "CPU speed against SeaTunnel", 10, 20}
 	hostedSink         = target{"CSV to hosted Paimon", "Speed against SeaTunnel's local mode", 0.8, 1.5}
 	hostedSource       = target{"Hosted Paimon to Parquet", "Speed against SeaTunnel's local mode", 0.8, 1.5}
 
 	targets = []target{integerKeyFloor, uuidKeyFloor, mariaDBToMariaDB, farTables, farLargeTable, farChanges, oneDay, sortedParquet,
 		postgresToPostgres, mariaDBToPostgres, postgresToCSV, changesToJSON, parquetToParquet, parquetToCSV, manyTables,
 		manyTablesChanges, oneRowJob, largeTransaction, mySQLChanges, kafkaToKafka, clickHouseOnce, parquetToIceberg, rabbitMQBatch,
-		hostedSink, hostedSource}
+		hostedSink, hostedSource, copyMemory, warmJobs}
 )
 
 // verdict says which of the two limits a value reaches.
@@ -76,6 +78,7 @@ func (t target) verdict(value float64) string {
 type result struct {
 	Text            string            // Markdown
 	Figures, Growth map[string]string // table cells, by the path of a target
+	Duels           []string          // table rows
 	Bars            []bar
 	Took            time.Duration
 	Failure         string
@@ -84,6 +87,9 @@ type result struct {
 // printf shows Markdown and adds it to the group's result.
 func (b *bench) printf(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
+	if b.dueling() { // its only table is that of the duels
+		return
+	}
 	fmt.Print(text)
 	b.result.Text += text
 }
@@ -121,6 +127,7 @@ func count(n int64) string {
 // report has the results of all groups that have run with one build of the program.
 type report struct {
 	Heading string
+	Dueling bool
 	Built   time.Time
 	Groups  map[string]*result
 }
@@ -142,16 +149,23 @@ func (b *bench) openReport() (*report, error) {
 	}
 	heading := fmt.Sprintf("Program: %s.\n\nMachine: %d cores of %s.\n\nPeers: %s.\n\nScale %g, medians of %d rounds (lowest–highest).\n",
 		version, runtime.NumCPU(), machine, b.env["PEERS_VERSIONS"], b.scale, rounds)
+	if b.dueling() {
+		// Each row has its scale and rounds, so runs with different ones share the table.
+		heading = fmt.Sprintf("Program: %s.\n\nAgainst: %s.\n\nMachine: %d cores of %s.\n", version, b.other, runtime.NumCPU(), machine)
+	}
 	var saved report
 	text, err := os.ReadFile(filepath.Join(b.dir, savedFile))
 	if err == nil && json.Unmarshal(text, &saved) == nil && saved.Heading == heading && saved.Built.Equal(program.ModTime()) {
 		return &saved, nil
 	}
-	return &report{Heading: heading, Built: program.ModTime(), Groups: map[string]*result{}}, os.MkdirAll(b.dir, 0o755)
+	return &report{Heading: heading, Dueling: b.dueling(), Built: program.ModTime(), Groups: map[string]*result{}}, os.MkdirAll(b.dir, 0o755)
 }
 
 // summary returns the tables of all targets and of their growth.
 func (r *report) summary() string {
+	if r.Dueling {
+		return r.duels()
+	}
 	figures := "## Targets\n\nSpeed is the baseline's time divided by ours.\n\n" +
 		"| Path | Measure | Rows | Result | Reaches | Must | Goal |\n|---|---|---|---|---|---|---|\n"
 	growth := fmt.Sprintf("\n## Growth\n\nAt ten times the rows, time may grow by a factor of %d, and memory by %g.\n\n", timeGrowth, memoryGrowth) +
@@ -179,7 +193,7 @@ func (r *report) write(dir string) error {
 	text := "# Benchmarks\n\n" + r.Heading + "\n" + r.summary()
 	for _, g := range groups {
 		result := r.Groups[g.name]
-		if result == nil {
+		if result == nil || (r.Dueling && result.Failure == "") {
 			continue
 		}
 		if g.charted {

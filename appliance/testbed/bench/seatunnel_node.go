@@ -168,7 +168,7 @@ func (n *engineNode) during(action func() error) (cost, error) {
 		return cost{}, n.explain(err)
 	}
 	after, err := cpuOf(n.pid)
-	return cost{time.Since(began).Seconds(), after - before, n.peak()}, err
+	return cost{wall: time.Since(began).Seconds(), cpu: after - before, rss: n.peak()}, err
 }
 
 // runSubmitted measures a batch job from the REST call to its end.

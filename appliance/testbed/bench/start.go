@@ -7,8 +7,11 @@ import (
 	"seikan/appliance/testbed"
 )
 
-// earlierCommit is the release whose start the program is compared with.
-const earlierCommit = "001bff20"
+// The release that the targets for the start and for memory refer to.
+const (
+	earlierVersion = "0.4.0"
+	earlierCommit  = "7fe7f29b"
+)
 
 const fewRows = "env {}\nsource { FakeSource { row.num = %d, schema { fields { id = bigint } } } }\nsink { Console {} }\n"
 
@@ -16,6 +19,13 @@ func earlierRelease() (string, error) { return testbed.BuildAt(".", earlierCommi
 
 // start measures a job of one row, which is mostly the start of the program.
 func (b *bench) start() error {
+	if b.dueling() {
+		job, err := b.job("rows", fmt.Sprintf(fewRows, 1))
+		if err != nil {
+			return err
+		}
+		return b.duelRounds(oneRowJob.path, 7*rounds, nil, func() (cost, error) { return b.once(nil, b.bin, "run", "-q", job) })
+	}
 	earlier, err := earlierRelease()
 	if err != nil {
 		return err
@@ -23,7 +33,7 @@ func (b *bench) start() error {
 	cases := []struct {
 		name, bin string
 		rows      int
-	}{{"One row", b.bin, 1}, {"One row, `" + earlierCommit + "`", earlier, 1}, {"Ten rows", b.bin, 10}}
+	}{{"One row", b.bin, 1}, {"One row, " + earlierVersion, earlier, 1}, {"Ten rows", b.bin, 10}}
 	runs := make([][]cost, len(cases))
 	for round := range 7*rounds + 1 {
 		for i, c := range cases {

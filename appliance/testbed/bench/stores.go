@@ -48,6 +48,12 @@ func (b *bench) stores() error {
 source { LocalFile { path = %q, file_format_type = json, schema { fields { id = bigint, customer = string, city = string, amount = "decimal(12,2)", at = timestamp } } } }
 sink { %s }`, c.input, c.sink))
 		empty := func() error { return bash(c.empty) }
+		if b.dueling() {
+			if err := cmp.Or(err, b.duelProgram(c.name, empty, nil, "run", "-q", job), empty()); err != nil {
+				return err
+			}
+			continue
+		}
 		var own racer
 		var speeds []float64
 		for i := 0; i < rounds && err == nil; i++ {

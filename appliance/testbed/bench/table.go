@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -35,18 +36,53 @@ func (b *bench) fileSink(input, format, more string) string {
 		input, filepath.Join(b.dir, "out"), filepath.Join(b.dir, "tmp"), format, more)
 }
 
+func (b *bench) removeOutput() error { return os.RemoveAll(filepath.Join(b.dir, "out")) }
+
+func (b *bench) checkParquetOutput() error {
+	return expect(b.rows)(b.duckQuery("SELECT count(*) FROM '%s/out/*.parquet'", b.dir))
+}
+
+func countedFakes(rows int64) string {
+	return fmt.Sprintf(`env {}
+source { FakeSource { row.num = %d, schema { fields { id = bigint, name = string, age = int } } } }
+sink { Assert { rules { row_rules = [ { rule_type = MIN_ROW, rule_value = %d }, { rule_type = MAX_ROW, rule_value = %d } ] } } }
+`, rows, rows, rows)
+}
+
+func (b *bench) duelTable() (failed error) {
+	csv := func() error {
+		return expect(b.rows)(b.duckQuery("SELECT count(*) FROM read_csv('%s/out/*.csv', header = false)", b.dir))
+	}
+	for _, c := range []struct {
+		name, text string
+		check      func() error
+	}{
+		{"CSV → CSV", b.source(1) + b.fileSink("lineitem", "csv", ""), csv},
+		{"CSV → CSV, two subtasks", b.source(2) + b.fileSink("lineitem", "csv", ""), csv},
+		{"CSV → Parquet", b.source(1) + b.fileSink("lineitem", "parquet", ", compress_codec = snappy"), b.checkParquetOutput},
+		{"CSV → Sql → CSV", b.source(1) + filterAndFunctions + b.fileSink("cut", "csv", ""), csv},
+		{"FakeSource → Assert", countedFakes(b.sized(10_000_000)), nil},
+	} {
+		job, err := b.job("duel", c.text)
+		failed = errors.Join(failed, err, b.duelProgram(c.name, b.removeOutput, c.check, "run", "-q", job))
+	}
+	return failed
+}
+
 // table measures and prints each line of the table.
 func (b *bench) table() error {
 	if err := b.generate(b.sized(1_000_000)); err != nil {
 		return err
 	}
-	clean := func() error { return os.RemoveAll(filepath.Join(b.dir, "out")) }
+	if b.dueling() {
+		return b.duelTable()
+	}
 	ours := func(name, text string) (cost, error) {
 		path, err := b.job(name, text)
 		if err != nil {
 			return cost{}, err
 		}
-		return b.measure(clean, b.bin, "run", "-q", path)
+		return b.measure(b.removeOutput, b.bin, "run", "-q", path)
 	}
 	b.printf("\n%s rows\n\n", count(b.rows))
 	b.printf("| task | wall s | CPU s | k rows per CPU s | peak MiB | note |\n")
@@ -84,10 +120,7 @@ func (b *bench) table() error {
 	line("CSV → Sql (WHERE, 4 functions) → CSV", b.rows, sql, fmt.Sprintf("%.2f of the job without it (must ≤ 1.3)", sql.cpu/copied.cpu))
 
 	fakes := b.sized(10_000_000)
-	fake, err := ours("fake", fmt.Sprintf(`env {}
-source { FakeSource { row.num = %d, schema { fields { id = bigint, name = string, age = int } } } }
-sink { Assert { rules { row_rules = [ { rule_type = MIN_ROW, rule_value = %d }, { rule_type = MAX_ROW, rule_value = %d } ] } } }
-`, fakes, fakes, fakes))
+	fake, err := ours("fake", countedFakes(fakes))
 	if err != nil {
 		return err
 	}
@@ -102,16 +135,15 @@ sink { Assert { rules { row_rules = [ { rule_type = MIN_ROW, rule_value = %d }, 
 // scaling compares one subtask on one core with two subtasks on two cores. Reader and writer of a subtask run
 // in parallel, so a single subtask uses more than one core if it can.
 func (b *bench) scaling() error {
-	clean := func() error { return os.RemoveAll(filepath.Join(b.dir, "out")) }
 	first := strings.TrimSpace(os.Getenv("SEIKAN_BENCH_CORE"))
 	if first == "" {
 		first = "0"
 	}
-	one, err := b.measure(clean, "taskset", "-c", first, b.bin, "run", "-q", filepath.Join(b.dir, "copy.conf"))
+	one, err := b.measure(b.removeOutput, "taskset", "-c", first, b.bin, "run", "-q", filepath.Join(b.dir, "copy.conf"))
 	if err != nil {
 		return err
 	}
-	two, err := b.measure(clean, b.bin, "run", "-q", filepath.Join(b.dir, "copy2.conf"))
+	two, err := b.measure(b.removeOutput, b.bin, "run", "-q", filepath.Join(b.dir, "copy2.conf"))
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -59,11 +58,14 @@ sink { Jdbc { %s, generate_sink_sql = true, database = %s, table = "public.${tab
 		return err
 	}
 	checked := func(name string, args ...string) (cost, error) {
-		c, err := b.once(func() error { return cmp.Or(os.RemoveAll(filepath.Join(b.dir, "state")), to.recreate()) }, name, args...)
+		c, err := b.once(func() error { return cmp.Or(os.RemoveAll(b.state()), to.recreate()) }, name, args...)
 		return c, cmp.Or(err, expect(digest)(to.query(tablesDigest(tables))))
 	}
 	if err := cmp.Or(err, fill(1, rowsPerTable)); err != nil {
 		return err
+	}
+	if b.dueling() {
+		return b.duel(manyTables.path, func() (cost, error) { return checked(b.bin, "run", "-q", job) })
 	}
 	var ours, dumps []cost
 	for range rounds {
@@ -116,13 +118,17 @@ func (b *bench) replication() error {
 	from, to := b.database("postgres"), b.database("postgres17")
 	native := to.sibling("native")
 	const marker = "CREATE TABLE tdone (id int PRIMARY KEY);"
-	err := cmp.Or(from.waitForPausedClients(), to.waitForPausedClients(), native.recreate(),
-		fillTables(from, r.tables, 1, rowsPerTable), from.exec(marker+"INSERT INTO tdone VALUES (0); CREATE PUBLICATION native FOR ALL TABLES"),
-		fillTables(native, r.tables, 1, rowsPerTable),
+	err := cmp.Or(from.waitForPausedClients(), to.waitForPausedClients(),
+		fillTables(from, r.tables, 1, rowsPerTable), from.exec(marker+"INSERT INTO tdone VALUES (0); CREATE PUBLICATION native FOR ALL TABLES"))
+	if err != nil {
+		return err
+	}
+	if b.dueling() {
+		return r.duelReplicas(from, to)
+	}
+	err = cmp.Or(native.recreate(), fillTables(native, r.tables, 1, rowsPerTable),
 		native.exec(marker+"CREATE SUBSCRIPTION native CONNECTION '%s' PUBLICATION native WITH (copy_data = false)", from.url()))
-	job, unwritten := b.job("live", fmt.Sprintf(`env { job.mode = STREAMING, checkpoint.interval = 5000, checkpoint.timeout = 600000 }
-source { Postgres-CDC { %s, table-pattern = "%s\\.public\\.t.*", slot.name = ours } }
-sink { Jdbc { %s, generate_sink_sql = true, database = %s, table = "public.${table_name}" } }`, from.cdc(), from.name, to.jdbc(), to.name))
+	job, unwritten := r.liveJob(from, to)
 	if err := cmp.Or(err, unwritten); err != nil {
 		return err
 	}
@@ -146,34 +152,88 @@ sink { Jdbc { %s, generate_sink_sql = true, database = %s, table = "public.${tab
 		return err
 	}
 	defer r.ours.kill()
-	if err := r.firstCopy(); err != nil {
+	if _, err := r.firstCopy(r.ours); err != nil {
 		return err
 	}
 	return r.compare()
 }
 
-func (r *replicationBench) firstCopy() error {
-	var want string
-	if err := r.source.QueryRow(r.ctx, tablesDigest(r.tables)).Scan(&want); err != nil {
+func (r *replicationBench) liveJob(from, to database) (string, error) {
+	return r.job("live", fmt.Sprintf(`env { job.mode = STREAMING, checkpoint.interval = 5000, checkpoint.timeout = 600000 }
+source { Postgres-CDC { %s, table-pattern = "%s\\.public\\.t.*", slot.name = %s } }
+sink { Jdbc { %s, generate_sink_sql = true, database = %s, table = "public.${table_name}" } }`, from.cdc(), from.name, r.side, to.jdbc(), to.name))
+}
+
+// duelReplicas lets a job of each build apply the same backlogs to its own database.
+func (r *replicationBench) duelReplicas(from, server database) (err error) {
+	if r.source, err = pgx.Connect(r.ctx, from.url()); err != nil {
 		return err
 	}
-	copied, err := r.catchUp(r.ours.daemon, func() (bool, error) {
+	defer r.source.Close(r.ctx)
+	replicas := map[string]replica{}
+	defer func() {
+		for _, started := range replicas {
+			started.kill()
+			_ = started.db.Close(r.ctx) // it has only read
+		}
+	}()
+	err = r.duelRounds(manyTablesChanges.path+": snapshot, timed to 2 s", 1, nil, func() (cost, error) {
+		to := server.sibling(r.side)
+		job, err := r.liveJob(from, to)
+		if err := cmp.Or(err, to.recreate()); err != nil {
+			return cost{}, err
+		}
+		db, err := pgx.Connect(r.ctx, to.url())
+		if err != nil {
+			return cost{}, err
+		}
+		process, err := r.spawn(r.bin, "run", "-q", job)
+		if err != nil {
+			return cost{}, errors.Join(err, db.Close(r.ctx))
+		}
+		replicas[r.side] = replica{process, db}
+		c, err := r.firstCopy(replicas[r.side])
+		return c, cmp.Or(err, process.pause())
+	})
+	if err != nil {
+		return err
+	}
+	var digest string
+	backlog := func(transactions int64) func() error {
+		return func() (err error) {
+			digest, err = r.backlog(r.sized(transactions))
+			return err
+		}
+	}
+	apply := func() (cost, error) { return r.apply(replicas[r.side], digest) }
+	if _, err := r.inTurns(r.other, 1, backlog(2000), apply); err != nil { // warms both jobs
+		return err
+	}
+	return r.duelRounds(manyTablesChanges.path, rounds, backlog(5000), apply)
+}
+
+func (r *replicationBench) firstCopy(to replica) (cost, error) {
+	var want string
+	if err := r.source.QueryRow(r.ctx, tablesDigest(r.tables)).Scan(&want); err != nil {
+		return cost{}, err
+	}
+	copied, err := r.catchUp(to.daemon, func() (bool, error) {
 		var got string
-		if r.ours.db.QueryRow(r.ctx, "SELECT id::text FROM tdone").Scan(&got) != nil { // the table does not exist at first
+		if to.db.QueryRow(r.ctx, "SELECT id::text FROM tdone").Scan(&got) != nil { // the table does not exist at first
 			time.Sleep(200 * time.Millisecond)
 			return false, nil
 		}
-		if r.ours.db.QueryRow(r.ctx, tablesDigest(r.tables)).Scan(&got) != nil || got != want {
+		if to.db.QueryRow(r.ctx, tablesDigest(r.tables)).Scan(&got) != nil || got != want {
 			time.Sleep(2 * time.Second) // the query reads all tables
 		}
 		return got == want, nil
 	})
 	if err != nil {
-		return err
+		return cost{}, err
 	}
 	r.printf("\nThe first copy takes at most %.0f s and %.0f MiB.\n", copied.wall, copied.rss)
-	_, err = r.ours.db.Exec(r.ctx, "VACUUM ANALYZE")
-	return err
+	_, err = to.db.Exec(r.ctx, "VACUUM ANALYZE")
+	return copied, err
 }
 
 func (r *replicationBench) compare() error {

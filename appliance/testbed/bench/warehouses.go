@@ -50,6 +50,10 @@ func (b *bench) clickhouse() error {
 	if err := generate(b.sized(2_000_000)); err != nil {
 		return err
 	}
+	if b.dueling() {
+		return errors.Join(b.duel(clickHouseOnce.path, func() (cost, error) { return ours("table = orders") }),
+			b.duel("ClickHouse, at least once", func() (cost, error) { return ours("table = orders, is_exactly_once = false") }))
+	}
 	var inserts, exact, atLeast []cost
 	for range rounds {
 		insert, insertErr := checked("curl", "-fsS", "--data-binary", "@"+file, b.env["CLICKHOUSE_HTTP"]+"/?async_insert=0&query=INSERT+INTO+parts.orders+FORMAT+Parquet")
@@ -87,28 +91,38 @@ func (b *bench) clickhouse() error {
 
 // clickhouseChanges copies 200 tables of PostgreSQL with 2,000 rows, and then an update of each row.
 func (b *bench) clickhouseChanges() error {
-	e := b.env
-	sink := b.clickHouseSink(`table = "${table_name}"`)
-	hasSum := func(sum string) func() (bool, error) {
-		return func() (bool, error) {
-			time.Sleep(time.Second)                                         // the query reads all tables
-			got, _ := b.clickHouse("SELECT sum(n) FROM merge('^t[0-9]+$')") // they may not exist yet
-			return got == sum, nil
+	from := b.database("postgres")
+	tables := min(b.sized(200), 200)
+	each := func(statement string) error { return from.exec("%s", forTables(tables, statement, ";")) }
+	err := each(`CREATE TABLE t%d AS SELECT id, 1 AS n, repeat(md5(id::text), 3) AS note, now() AS at FROM generate_series(1, 2000) id;
+ALTER TABLE t%[1]d ADD PRIMARY KEY (id)`)
+	if err != nil {
+		return err
+	}
+	n := int64(1) // in every row
+	follow := func() (cost, error) {
+		name := b.newName()
+		job, err := b.job("tables", fmt.Sprintf(`env { job.mode = STREAMING }
+source { Postgres-CDC { %s, table-pattern = ".*", slot.name = %s } }
+sink { %s }`, from.cdc(), name, b.clickHouseSink(`table = "`+name+`${table_name}"`)))
+		if err := cmp.Or(err, b.forgetJobs(from)); err != nil {
+			return cost{}, err
 		}
+		arrived := func() (bool, error) {
+			time.Sleep(time.Duration(tables) * 5 * time.Millisecond)                    // the query reads all tables
+			got, _ := b.clickHouse("SELECT sum(n) FROM merge('^" + name + "t[0-9]+$')") // they may not exist yet
+			return got == fmt.Sprint(tables*2000*n), nil
+		}
+		return b.until(job, nil, arrived, func(peak func() float64) error {
+			n++
+			err := cmp.Or(each("UPDATE t%d SET n = n + 1"), b.wait(0, arrived))
+			b.printf("\nCDC of %d tables: %.0f MiB\n", tables, peak())
+			return err
+		})
 	}
-	each := func(statement string) error {
-		return said(exec.Command("psql", e["POSTGRES_URL"], "-c", "DO $$ BEGIN FOR i IN 1..200 LOOP EXECUTE format('"+statement+"', i); COMMIT; END LOOP; END $$"))
+	if b.dueling() {
+		return b.duel("CDC of many tables to ClickHouse", follow)
 	}
-	job, err := b.job("tables", fmt.Sprintf(`env { job.mode = STREAMING }
-source { Postgres-CDC { base-url = "jdbc:postgresql://%s/%s", username = %s, password = %q, table-pattern = ".*" } }
-sink { %s }`, e["POSTGRES_ADDR"], e["POSTGRES_DB"], e["POSTGRES_USER"], e["POSTGRES_PASSWORD"], sink))
-	if err = cmp.Or(err, each("CREATE TABLE t%1$s AS SELECT id, 1 AS n, repeat(md5(id::text), 3) AS note, now() AS at FROM generate_series(1, 2000) id; ALTER TABLE t%1$s ADD PRIMARY KEY (id)")); err != nil {
-		return err
-	}
-	_, err = b.until(job, nil, hasSum("400000"), func(peak func() float64) error {
-		err := cmp.Or(each("UPDATE t%s SET n = 2"), b.wait(0, hasSum("800000")))
-		b.printf("\nCDC of 200 tables: %.0f MiB\n", peak())
-		return err
-	})
+	_, err = follow()
 	return err
 }
