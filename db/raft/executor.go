@@ -19,6 +19,7 @@ type executor struct {
 	outage *outage
 	// queries and writes have an element for each forwarded call in progress. See mostForwarded.
 	queries, writes chan struct{}
+	prepared        preparedQueries
 }
 
 // execute runs a write on this node, which must be the leader.

@@ -15,22 +15,32 @@ const keptReaders = 16
 // keepReaders raises the number of idle read connections, which rqlite leaves at two. Each further concurrent query would open
 // the database and parse its schema. It reports whether this version of rqlite has the expected fields.
 func keepReaders(st *store.Store) bool {
-	if st == nil {
+	pool, release := readPool(st)
+	if pool == nil {
 		return false
+	}
+	defer release()
+	pool.SetMaxIdleConns(keptReaders)
+	return true
+}
+
+// readPool returns the read-only connections of a store, or nil. Until release is called, no snapshot replaces their database.
+func readPool(st *store.Store) (pool *sql.DB, release func()) {
+	if st == nil {
+		return nil, nil
 	}
 	swappable := reflect.Indirect(reflect.ValueOf(st).Elem().FieldByName("db"))
 	mu := fieldOf[sync.RWMutex](swappable, "dbMu")
 	if mu == nil {
-		return false
+		return nil, nil
 	}
 	mu.RLock()
-	defer mu.RUnlock()
-	pool := fieldOf[*sql.DB](reflect.Indirect(swappable.FieldByName("db")), "roDB")
-	if pool == nil {
-		return false
+	field := fieldOf[*sql.DB](reflect.Indirect(swappable.FieldByName("db")), "roDB")
+	if field == nil || *field == nil {
+		mu.RUnlock()
+		return nil, nil
 	}
-	(*pool).SetMaxIdleConns(keptReaders)
-	return true
+	return *field, mu.RUnlock
 }
 
 // fieldOf returns the address of an unexported field of a struct, or nil if the struct has no such field.

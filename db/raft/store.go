@@ -138,27 +138,24 @@ func (v *view) Query(ctx context.Context, s db.Statement) (*db.Rows, error) {
 
 func (v *view) query(ctx context.Context, s db.Statement) (*db.Rows, error) {
 	type answer struct {
-		all []*proto.QueryRows
-		err error
+		rows *db.Rows
+		err  error
 	}
 	got := make(chan answer, 1)
 	go func() {
 		var a answer
-		a.all, a.err = v.ask(ctx, s)
+		a.rows, a.err = v.ask(ctx, s)
 		got <- a
 	}()
 	select {
 	case a := <-got:
-		if a.err != nil {
-			return nil, v.exec.explain(a.err)
-		}
-		return rowsOf(a.all)
+		return a.rows, a.err
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
 }
 
-func (v *view) ask(ctx context.Context, s db.Statement) ([]*proto.QueryRows, error) {
+func (v *view) ask(ctx context.Context, s db.Statement) (*db.Rows, error) {
 	e := v.exec
 	timeout := e.cfg.CallTimeout
 	if deadline, ok := ctx.Deadline(); ok {
@@ -175,7 +172,7 @@ func (v *view) ask(ctx context.Context, s db.Statement) ([]*proto.QueryRows, err
 	if v.forward && !local {
 		addr, err := e.awaitTurn(ctx, e.queries, level == levelHere)
 		if err != nil {
-			return nil, err
+			return nil, e.explain(err)
 		}
 		defer func() { <-e.queries }()
 		rows, err := callLeader(e, addr, false, func() ([]*proto.QueryRows, error) {
@@ -183,11 +180,14 @@ func (v *view) ask(ctx context.Context, s db.Statement) ([]*proto.QueryRows, err
 			return rows, asNotLeader(err)
 		})
 		if errors.Is(err, errReplaced) || isBroken(err) {
-			return nil, &NotLeaderError{} // a query can be retried
+			err = &NotLeaderError{} // a query can be retried
 		}
-		return rows, err
+		if err != nil {
+			return nil, e.explain(err)
+		}
+		return rowsOf(rows)
 	}
-	return e.query(queryRequest(s, level, timeout))
+	return e.read(s, level, timeout)
 }
 
 // isBroken reports whether a call failed with its connection, possibly because the leader died.
