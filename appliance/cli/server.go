@@ -216,6 +216,9 @@ func capMemory(configured int64, group uint64, limited bool) int64 {
 // applyLimits sets the memory limit, processors and time zone of the process as configured.
 func applyLimits(cfg *config.Config, log *slog.Logger) error {
 	ballast.Release()
+	if !cfg.Witness {
+		node.PaceCollector()
+	}
 	switch {
 	case cfg.MemoryBytes > 0:
 		group, err := memlimit.FromCgroup()
