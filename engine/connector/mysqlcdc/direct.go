@@ -116,7 +116,7 @@ func day(year, month, day uint64) (int64, bool) {
 		return 0, false
 	}
 	at := time.Date(int(year), time.Month(month), int(day), 0, 0, 0, 0, time.UTC)
-	return at.Unix(), at.Day() == int(day)
+	return at.Unix(), day <= 28 || at.Day() == int(day)
 }
 
 // micros returns the fraction of a second that follows a time.

@@ -54,7 +54,7 @@ type log struct {
 
 // Next implements cdc.Log.
 func (l *log) Next(ctx context.Context, wait time.Duration) (*cdc.Event, error) {
-	until := time.Now().Add(wait)
+	var until time.Time // set late, because most calls return a row of the same event
 	for {
 		if l.taken < len(l.queue) {
 			l.taken++
@@ -72,6 +72,9 @@ func (l *log) Next(ctx context.Context, wait time.Duration) (*cdc.Event, error) 
 			}
 			l.rows = nil
 			continue
+		}
+		if until.IsZero() {
+			until = time.Now().Add(wait)
 		}
 		e, err := l.in.next(max(time.Until(until), 0))
 		if err != nil {

@@ -57,6 +57,9 @@ func (t *pgTable) ForChanges() dialect.BulkTable {
 // arrays returns the parameters for some rows, or nothing if all are refused.
 func (c *pgCopy) arrays(rows []dialect.Piece, refuse func(b *record.Batch, row int, err error)) []any {
 	var arrays pgbinary.Arrays
+	for _, p := range rows {
+		arrays.Expected += len(p.Rows)
+	}
 	var buf []byte
 	columns := make([]arrow.Array, len(c.columns))
 	for _, p := range rows {

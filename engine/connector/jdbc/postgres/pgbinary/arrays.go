@@ -1,15 +1,24 @@
 package pgbinary
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+	"slices"
+)
 
 // Arrays collects rows of an Encoder as one array for each column, in binary format.
 type Arrays struct {
+	// Expected is the number of rows for which room is made at first.
+	Expected int
+
 	columns [][]byte
 	rows    uint32
 }
 
 // arrayHeader is the size of the dimensions, flags, element type, length and lower bound of an array.
 const arrayHeader = 20
+
+// typicalSize limits the room for each expected value, because a large one does not mean that others follow.
+const typicalSize = 64
 
 // HasArrays reports whether Arrays can hold the rows of e, which is so unless a column is an array itself.
 func (e *Encoder) HasArrays() bool {
@@ -26,12 +35,16 @@ func (a *Arrays) Add(row []byte) {
 	if a.columns == nil {
 		a.columns = make([][]byte, binary.BigEndian.Uint16(row))
 		for i := range a.columns {
-			a.columns[i] = make([]byte, arrayHeader, 512)
+			a.columns[i] = make([]byte, arrayHeader)
 		}
 	}
 	row = row[2:]
 	for i := range a.columns {
 		size := 4 + max(0, int32(binary.BigEndian.Uint32(row)))
+		if c := a.columns[i]; cap(c)-len(c) < int(size) {
+			remaining := a.Expected - int(a.rows)
+			a.columns[i] = slices.Grow(c, max(int(size), remaining*min(int(size), typicalSize)))
+		}
 		a.columns[i] = append(a.columns[i], row[:size]...)
 		row = row[size:]
 	}
