@@ -171,6 +171,9 @@ type installation struct{}
 func init() { plugin.RegisterHost(installation{}) }
 
 func find(kind, name string) (c connector, found bool) {
+	if name == "" { // options outside of plugins are looked up, too
+		return c, false
+	}
 	all := mapped(jvm.Home())
 	at := slices.IndexFunc(all, connector{kind: kind, name: name}.isSame)
 	if at < 0 {

@@ -195,7 +195,7 @@ func (p *parser) nested(o *Option, v *conf.Node, owner string) *Values {
 
 // Inline parses a string that contains a list or map in JSON, or in HOCON, as passed on a command line.
 func Inline(v *conf.Node, want conf.Kind) *conf.Node {
-	if v.Kind != conf.String {
+	if v.Kind != conf.String || !strings.ContainsAny(v.Text, "{[") {
 		return v
 	}
 	tree, err := conf.ParseJSON(v.Pos.File, []byte(v.Text))

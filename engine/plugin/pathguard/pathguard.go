@@ -188,7 +188,8 @@ func (p Paths) check(op, path string, tree bool) error {
 		path = dir + "/" + path
 	}
 	// Callers may or may not clean the path, and .. after a link leads to another place in each case.
-	if err := p.refuse(op, resolve(filepath.Clean(path)), tree); err != nil {
+	clean := filepath.Clean(path)
+	if err := p.refuse(op, resolve(clean), tree); err != nil || clean == path {
 		return err
 	}
 	return p.refuse(op, resolve(path), tree)

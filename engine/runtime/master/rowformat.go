@@ -35,18 +35,16 @@ func (s *PlanSummary) encode() string {
 
 // ReadPlanSummary decodes the plan summary stored in a job's row. The error may be ErrNewer.
 func ReadPlanSummary(text string) (*PlanSummary, error) {
-	var v struct{ Version int }
-	if err := json.Unmarshal([]byte(text), &v); err != nil {
-		return nil, fmt.Errorf("the stored plan summary: %w", err)
+	s := &PlanSummary{}
+	err := json.Unmarshal([]byte(text), s)
+	if err == nil && s.Version <= PlanSummaryVersion {
+		return s, nil
 	}
-	if v.Version > PlanSummaryVersion { // fields may have other types
+	var v struct{ Version int }
+	if json.Unmarshal([]byte(text), &v) == nil && v.Version > PlanSummaryVersion { // fields may have other types
 		return nil, newerVersionError("the stored plan summary", v.Version, PlanSummaryVersion)
 	}
-	s := &PlanSummary{}
-	if err := json.Unmarshal([]byte(text), s); err != nil {
-		return nil, fmt.Errorf("the stored plan summary: %w", err)
-	}
-	return s, nil
+	return nil, fmt.Errorf("the stored plan summary: %w", err)
 }
 
 // readPlacement decodes where a pipeline's tasks run. With ErrNewer the locations are still returned, so that
