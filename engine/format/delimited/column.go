@@ -31,6 +31,9 @@ type column interface {
 	build() arrow.Array
 }
 
+// presized is a column that allocates memory for as many rows as its last batch had, unless it is told a better number.
+type presized interface{ expect(rows int) }
+
 // base is the common part of all columns: a name for messages, the type and the validity bitmap, which is created for
 // the first null.
 type base struct {
@@ -129,6 +132,8 @@ func newFixed[T any](b base, parse func([]byte) (T, bool), usual usualCells[T]) 
 	}
 	return c
 }
+
+func (c *fixed[T]) expect(rows int) { c.rowHint = rows }
 
 func (c *fixed[T]) room(rows int) []T {
 	if c.values == nil {

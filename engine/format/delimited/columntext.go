@@ -23,6 +23,12 @@ type texts struct {
 	byteHint, rowHint int // bytes and rows to allocate memory for
 }
 
+func (c *texts) expect(rows int) {
+	scaled := c.byteHint * (rows + rows/8) / max(c.rowHint, 1)
+	c.byteHint = min(scaled, max(c.byteHint, textSize)) // a few rows say little about many
+	c.rowHint = rows
+}
+
 func (c *texts) add(b *block, col int) {
 	if c.offsets == nil {
 		c.offsets = make([]int32, 1, c.rowHint+1)

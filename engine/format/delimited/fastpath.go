@@ -67,6 +67,8 @@ func shortNumber(data []byte, at, n uint32) (v int64, places int) {
 			}
 		}
 		v = int64(eightDigits(w))
+	} else if high, low := digitsAt(data, at, min(n-8, 8)), digitsAt(data, at+n-8, 8); n <= 16 && allDigits(high) && allDigits(low) {
+		v = int64(eightDigits(high)*1e8 + eightDigits(low))
 	} else {
 		for i, c := range data[at : at+n] {
 			if c-'0' <= 9 {

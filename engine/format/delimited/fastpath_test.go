@@ -3,6 +3,7 @@ package delimited
 import (
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"testing"
 
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
@@ -64,6 +65,25 @@ func TestSeparators(t *testing.T) {
 		}
 		if a, b := separators64(&text, delim), portableSeparators(&text, delim); a != want || b != want {
 			t.Fatalf("%q in %q: got %x and %x, want %x", delim, text, a, b, want)
+		}
+	}
+}
+
+func TestLongIntegersAgreeWithStrconv(t *testing.T) {
+	t.Parallel()
+	for n := 8; n <= 17; n++ {
+		for at := 1; at < n; at++ {
+			for _, c := range []byte("09/:e \xb0\xff") {
+				digits := []byte("12345678987654321"[:n])
+				digits[at] = c
+				for _, text := range []string{string(digits), "-" + string(digits)} {
+					got, places := shortNumber([]byte("7"+text+"7"), 1, uint32(len(text)))
+					want, err := strconv.ParseInt(text, 10, 64)
+					if (err != nil) != (places != 0) || (err == nil && got != want) {
+						t.Errorf("%q: got %d with %d places", text, got, places)
+					}
+				}
+			}
 		}
 	}
 }

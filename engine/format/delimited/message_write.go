@@ -28,14 +28,15 @@ func (w *MessageWriting) Losses(b *record.Batch) []report.Difference { return w.
 
 // Encoder implements plugin.MessageWriting.
 func (w *MessageWriting) Encoder() (plugin.MessageEncoder, error) {
-	e := &messageEncoder{MessageWriting: w}
+	e := &MessageEncoder{MessageWriting: w}
 	if w.Charset.recodes() {
 		e.recode = w.Charset.enc.NewEncoder()
 	}
 	return e, nil
 }
 
-type messageEncoder struct {
+// MessageEncoder is the encoder of a MessageWriting.
+type MessageEncoder struct {
 	*MessageWriting
 	recode transform.Transformer // from UTF-8, or nil
 	row    []byte                // in UTF-8, if it is converted
@@ -44,13 +45,24 @@ type messageEncoder struct {
 }
 
 // Encode implements plugin.MessageEncoder.
-func (e *messageEncoder) Encode(_ context.Context, b *record.Batch, messages []plugin.Message) (map[int]error, error) {
+func (e *MessageEncoder) Encode(_ context.Context, b *record.Batch, messages []plugin.Message) (map[int]error, error) {
+	return e.EncodeInto(blocks.Unzeroed[byte](e.ExpectedSize(b)), b, messages), nil
+}
+
+// ExpectedSize is a number of bytes that probably holds the messages of b.
+func (e *MessageEncoder) ExpectedSize(b *record.Batch) int {
+	return b.Rows() * max(e.size+e.size/8, 64)
+}
+
+// EncodeInto is Encode with a buffer for the values, which it overwrites. If they do not fit, they get a new one. It sets the
+// value of every message, and no other field.
+func (e *MessageEncoder) EncodeInto(buffer []byte, b *record.Batch, messages []plugin.Message) map[int]error {
 	bad := e.Charset.Check(b)
 	if e.Reject != nil {
 		bad = joined(bad, e.Reject(b))
 	}
 	rows, print := b.Rows(), e.Bind(b)
-	text := blocks.Unzeroed[byte](rows * max(e.size+e.size/8, 64))
+	text := buffer[:0]
 	e.ends = e.ends[:0]
 	for row := range rows {
 		switch {
@@ -74,5 +86,5 @@ func (e *messageEncoder) Encode(_ context.Context, b *record.Batch, messages []p
 		from = end
 	}
 	e.size = len(text) / max(rows, 1)
-	return bad, nil
+	return bad
 }

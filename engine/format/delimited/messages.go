@@ -93,6 +93,8 @@ type MessageDecoder struct {
 	from   int               // the cells refer to text[from:]
 	of     []int32           // index of the message of each row, also for rows of rejected messages
 	failed map[int]rejection // by message
+
+	rowEach bool // each message of the last batch had one row
 }
 
 // rejection is why a message is rejected. row is the index of its row with the mistake, or negative.
@@ -103,7 +105,7 @@ type rejection struct {
 
 // Decode implements plugin.MessageDecoder.
 func (d *MessageDecoder) Decode(ctx context.Context, messages []plugin.Message) (plugin.Decoded, error) {
-	d.of = make([]int32, 0, len(messages))
+	d.begin(len(messages))
 	for i := range messages {
 		d.add(i, messages[i].Value)
 	}
@@ -112,11 +114,24 @@ func (d *MessageDecoder) Decode(ctx context.Context, messages []plugin.Message) 
 
 // DecodeTexts is Decode for texts that are only a part of their messages.
 func (d *MessageDecoder) DecodeTexts(ctx context.Context, texts [][]byte) (plugin.Decoded, error) {
-	d.of = make([]int32, 0, len(texts))
+	d.begin(len(texts))
 	for i, text := range texts {
 		d.add(i, text)
 	}
 	return d.decoded(ctx, len(texts))
+}
+
+// begin starts a batch. Unlike those of a file, batches of messages differ much in size.
+func (d *MessageDecoder) begin(messages int) {
+	d.of = slices.Grow(d.of[:0], messages)
+	if !d.rowEach {
+		return
+	}
+	for _, c := range d.columns {
+		if c, ok := c.(presized); ok {
+			c.expect(messages)
+		}
+	}
 }
 
 // add finds the rows of a message.
@@ -228,8 +243,10 @@ func (d *MessageDecoder) decoded(ctx context.Context, messages int) (out plugin.
 		return out, nil
 	}
 	out.Data = b.Data
-	if len(of) != messages || !oneEach(of) {
+	d.rowEach = len(of) == messages && oneEach(of)
+	if !d.rowEach {
 		out.Of = of
+		d.of = nil // the caller may keep it
 	}
 	return out, nil
 }

@@ -64,6 +64,10 @@ func usualRow(keys []usualKey, data []byte, i, end int, g *delimited.Grid) int {
 			n := digits(data[i : i+8])
 			i += n
 			usual = n > 0 && (first != '0' || n == 1)
+			for n == 8 && i < end { // such as IDs, and times in milliseconds
+				n = digits(data[i : i+8])
+				i += n
+			}
 			if data[i] == '.' {
 				n = digits(data[i+1 : i+9])
 				i, usual = i+1+n, usual && n > 0
@@ -81,7 +85,7 @@ func usualRow(keys []usualKey, data []byte, i, end int, g *delimited.Grid) int {
 		cell += g.Max
 	}
 	for i < end && data[i] == ' ' {
-		i++
+		i = min(i+bits.TrailingZeros64(le.Uint64(data[i:i+8])^' '*ones)/8, end)
 	}
 	if data[i] != '}' {
 		return 0

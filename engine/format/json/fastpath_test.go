@@ -15,7 +15,8 @@ import (
 func TestUsualRowsAgreeWithTheGeneralScanner(t *testing.T) {
 	t.Parallel()
 	s := newRowScanner(&record.Schema{Columns: []record.Column{{Name: "a", Type: record.Of(record.String)}, {Name: "a name with more than 16 bytes"}, {Name: "c"}}})
-	values := []string{`0`, `10.25`, `-1`, `123456789.123456789`, `1e5`, `""`, `"a text of some length"`, `"\""`, `null`, `[1]`, `{"$oid":"x"}`, `{}`}
+	values := []string{`0`, `10.25`, `-1`, `123456789.123456789`, `1e5`, `""`, `"a text of some length"`, `"\""`, `null`, `[1]`, `{"$oid":"x"}`, `{}`,
+		`12345678`, `1234567890123456`, `1767225600000.5`, `1234567890123456789e2`, `0123456789`, `"x" `, `"x"        `, `1                   `}
 	r, accepted := rand.New(rand.NewPCG(1, 2)), 0
 	for range 200_000 {
 		line := fmt.Appendf(nil, `{"a":%s,"a name with more than 16 bytes":%s,"c":%s}`, values[r.IntN(len(values))], values[r.IntN(len(values))], values[r.IntN(len(values))])
