@@ -62,9 +62,9 @@ func (s *source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, e
 	}
 	size := int32(r.size.current)
 	var err error
-	r.client, err = s.connection.open(ctx, kgo.ConsumeResetOffset(kgo.NoResetOffset()), kgo.FetchIsolationLevel(level),
+	r.client, err = s.connection.open(ctx, append(s.pools(), kgo.ConsumeResetOffset(kgo.NoResetOffset()), kgo.FetchIsolationLevel(level),
 		kgo.KeepControlRecords(), // they show that a partition has been read to its end
-		kgo.FetchMaxWait(500*time.Millisecond), kgo.FetchMaxBytes(size), kgo.FetchMaxPartitionBytes(size), kgo.WithHooks(r.size), kgo.WithPools(&spareRecords))
+		kgo.FetchMaxWait(500*time.Millisecond), kgo.FetchMaxBytes(size), kgo.FetchMaxPartitionBytes(size), kgo.WithHooks(r.size))...)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -51,7 +52,7 @@ func (r *reader) decode(ctx context.Context, a *progress, records []*kgo.Record)
 
 // take fills r.messages from records and sets the position of a.
 func (r *reader) take(ctx context.Context, a *progress, records []*kgo.Record) error {
-	r.messages = r.messages[:0]
+	r.messages = slices.Grow(r.messages[:0], len(records))
 	for _, k := range records {
 		if k.Offset < a.at.Rows { // read before, if another table needed the partition from an earlier position
 			continue
@@ -63,14 +64,16 @@ func (r *reader) take(ctx context.Context, a *progress, records []*kgo.Record) e
 		if k.Attrs.IsControl() {
 			continue
 		}
-		m := messageOf(k)
-		if err := a.table.columns.check(&m); err != nil {
-			if err := r.reject(ctx, a, &m, err); err != nil {
+		n := len(r.messages)
+		m := &r.messages[:n+1][n]
+		setMessage(m, k)
+		if err := a.table.columns.check(m); err != nil {
+			if err := r.reject(ctx, a, m, err); err != nil {
 				return err
 			}
 			continue
 		}
-		r.messages = append(r.messages, m)
+		r.messages = r.messages[:n+1]
 	}
 	if n := len(records); a.To >= 0 && n > 0 && records[n-1].Offset >= a.To-1 {
 		a.at.Rows = a.To
@@ -79,12 +82,23 @@ func (r *reader) take(ctx context.Context, a *progress, records []*kgo.Record) e
 	return nil
 }
 
-func messageOf(r *kgo.Record) plugin.Message {
-	m := plugin.Message{Key: r.Key, Value: r.Value, Topic: r.Topic, Partition: r.Partition, Offset: r.Offset, Time: r.Timestamp}
+func messageOf(r *kgo.Record) (m plugin.Message) {
+	setMessage(&m, r)
+	return m
+}
+
+// setMessage is messageOf without copies of the large struct.
+func setMessage(m *plugin.Message, r *kgo.Record) {
+	m.Key = r.Key
+	m.Value = r.Value
+	m.Headers = nil
+	m.Topic = r.Topic
+	m.Partition = r.Partition
+	m.Offset = r.Offset
+	m.Time = r.Timestamp
 	for _, h := range r.Headers {
 		m.Headers = append(m.Headers, plugin.Header{Name: h.Key, Value: h.Value})
 	}
-	return m
 }
 
 // ordinals returns the number of each row, which is that of its message plus one, or nil if they follow from.
@@ -118,5 +132,5 @@ func (r *reader) reject(ctx context.Context, a *progress, m *plugin.Message, err
 			Remedy: "correct schema or format; env.dirty instead of format_error_handle_way keeps such messages for review"})
 		return nil
 	}
-	return r.task.Dirty(ctx, plugin.DirtyRow{Raw: m.Value, Err: err, Table: a.table.schema.Table(), Split: a.split, At: record.Position{Rows: m.Offset}})
+	return r.task.Dirty(ctx, plugin.DirtyRow{Raw: slices.Clone(m.Value), Err: err, Table: a.table.schema.Table(), Split: a.split, At: record.Position{Rows: m.Offset}})
 }

@@ -109,13 +109,13 @@ func (w *joinedWriter) Write(ctx context.Context, table int, b *record.Batch) er
 	if err := w.shared.err(); err != nil || b.Rows() == 0 {
 		return err
 	}
-	records, err := w.encode(ctx, table, b)
+	out, err := w.encode(ctx, table, b)
 	if err != nil {
 		return w.inTable(table, err)
 	}
-	w.buffered[table].Add(int64(len(records)))
-	done := w.shared.resultsOf(records)
-	w.shared.pacer.produce(ctx, w.shared.client, records, func(r *kgo.Record, err error) {
+	w.buffered[table].Add(int64(len(out.records)))
+	done := w.shared.resultsOf(out)
+	w.shared.pacer.produce(ctx, w.shared.client, out.records, func(r *kgo.Record, err error) {
 		done(r, err)
 		if err == nil {
 			w.buffered[table].Add(-1)
@@ -132,11 +132,11 @@ func (w *joinedWriter) inTable(table int, err error) error {
 	return advice.Errorf("table %s: %w", advice.Table(w.sinks[table].table), err)
 }
 
-func (w *joinedWriter) encode(ctx context.Context, table int, b *record.Batch) ([]kgo.Record, error) {
+func (w *joinedWriter) encode(ctx context.Context, table int, b *record.Batch) (outgoing, error) {
 	if w.encodings[table] == nil {
 		e, err := w.sinks[table].encoding(w.shared.task)
 		if err != nil {
-			return nil, err
+			return outgoing{}, err
 		}
 		e.client = w.shared.client
 		w.encodings[table] = &e

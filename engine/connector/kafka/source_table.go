@@ -36,6 +36,7 @@ type table struct {
 	placements *placements // nil unless the messages are changes
 	omissions  []omission
 	hasSchemas bool // see namesSchema
+	copies     bool // see copyingFormats
 	skipErrors bool // format_error_handle_way
 	unnamed    bool // the job file gives no name, so the table is named after its topics
 
@@ -115,6 +116,7 @@ func (t *table) setColumns(ctx context.Context, run plugin.Job, opts *option.Val
 	if t.columns, t.schema, err = recordColumnsOf(opts, t.reading.Schema()); err != nil {
 		return err
 	}
+	t.copies = slices.Contains(copyingFormats, format.Name())
 	t.omissions = omissionsOf(run, opts, format, t)
 	if slices.Contains(changeFormats, format.Name()) {
 		t.placements = &placements{}

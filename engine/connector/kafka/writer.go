@@ -27,7 +27,7 @@ type writer struct {
 	client     *kgo.Client
 	pacer      *pacer
 	failed     atomic.Pointer[error] // the first error of a message
-	stored     atomic.Int64          // number of messages that Kafka has
+	progressed atomic.Bool           // Kafka has taken a message since watch last looked
 	closed     chan struct{}
 }
 
@@ -54,14 +54,14 @@ func (w *writer) watch() {
 	limit := cmp.Or(w.connection.deliveryTimeout, deliverWithin)
 	look := time.NewTicker(limit / looks)
 	defer look.Stop()
-	for last, idle := int64(0), 0; idle < looks; idle++ {
+	for idle := 0; idle < looks; idle++ {
 		select {
 		case <-w.closed:
 			return
 		case <-look.C:
 		}
-		if stored := w.stored.Load(); stored != last || w.client.BufferedProduceRecords() == 0 {
-			last, idle = stored, -1
+		if w.progressed.Swap(false) || w.client.BufferedProduceRecords() == 0 {
+			idle = -1
 		}
 	}
 	w.fail(advice.Errorf("no message has reached Kafka for %s: the partition leaders are not responding", advice.Plain(limit)))
@@ -69,13 +69,13 @@ func (w *writer) watch() {
 }
 
 // send takes over the records of encode.
-func (w *writer) send(ctx context.Context, records []kgo.Record) {
-	w.pacer.produce(ctx, w.client, records, w.resultsOf(records))
+func (w *writer) send(ctx context.Context, out outgoing) {
+	w.pacer.produce(ctx, w.client, out.records, w.resultsOf(out))
 }
 
 // resultsOf returns the function that takes the result of each record. They are reused once Kafka has all of them.
-func (w *writer) resultsOf(records []kgo.Record) func(*kgo.Record, error) {
-	left := len(records)
+func (w *writer) resultsOf(out outgoing) func(*kgo.Record, error) {
+	left := len(out.records)
 	return func(r *kgo.Record, err error) { // it is called for one stored message at a time
 		w.acknowledged(r, err)
 		if err != nil {
@@ -83,7 +83,7 @@ func (w *writer) resultsOf(records []kgo.Record) func(*kgo.Record, error) {
 		}
 		left--
 		if left == 0 {
-			spareRecords.PutRecords(records)
+			out.recycle()
 		}
 	}
 }
@@ -91,7 +91,9 @@ func (w *writer) resultsOf(records []kgo.Record) func(*kgo.Record, error) {
 // acknowledged is called for each message, from other goroutines.
 func (w *writer) acknowledged(r *kgo.Record, err error) {
 	if err == nil {
-		w.stored.Add(1)
+		if !w.progressed.Load() { // far cheaper than a store
+			w.progressed.Store(true)
+		}
 		return
 	}
 	w.fail(w.connection.failed(writeTopic(r.Topic, w.pacer.topics.isFromRow(r.Topic)), err))

@@ -25,7 +25,8 @@ type encoding struct {
 	s                 *sink
 	task              plugin.Task
 	client            *kgo.Client // for topics
-	value, key        plugin.MessageEncoder
+	value             pooledEncoder
+	key               plugin.MessageEncoder
 	messages, keys    []plugin.Message
 	to                string // the topic of the last message
 	toTopic           topic
@@ -36,23 +37,23 @@ type encoding struct {
 
 func (s *sink) encoding(task plugin.Task) (e encoding, err error) {
 	e = encoding{s: s, task: task}
-	if e.value, err = s.value.Encoder(); err == nil && s.key != nil {
+	if e.value.format, err = s.value.Encoder(); err == nil && s.key != nil {
 		e.key, err = s.key.Encoder()
 	}
 	return e, err
 }
 
 // encode returns the messages of a batch, all in one slice, since their number is large.
-func (e *encoding) encode(ctx context.Context, b *record.Batch) ([]kgo.Record, error) {
+func (e *encoding) encode(ctx context.Context, b *record.Batch) (outgoing, error) {
 	c := &e.s.columns
-	rejected, err := part(ctx, e.value, b, c.valueSchema, c.value, &e.messages)
+	rejected, err := part(ctx, &e.value, b, c.valueSchema, c.value, &e.messages)
 	if err != nil {
-		return nil, err
+		return outgoing{}, err
 	}
 	if e.key != nil {
 		bad, err := part(ctx, e.key, b, c.keySchema, c.keys, &e.keys)
 		if err != nil {
-			return nil, err
+			return outgoing{}, err
 		}
 		if rejected == nil {
 			rejected = bad
@@ -67,13 +68,16 @@ func (e *encoding) encode(ctx context.Context, b *record.Batch) ([]kgo.Record, e
 	for _, column := range c.headerFields {
 		e.headers = append(e.headers, textvalue.Bind(b.Schema.Columns[column].Type, textvalue.Options{}, b.Data.Column(column)))
 	}
-	records := spareRecords.GetRecords(len(e.messages))
+	records := spareRecords.get(len(e.messages))
 	n, now := 0, time.Now()
 	for i := range e.messages {
 		if e.messages[i].Merged || (e.s.tombstones && b.Kind(i) == record.UpdateBefore && e.sameKey(b, i)) {
 			continue
 		}
-		err := rejected[i]
+		var err error
+		if len(rejected) > 0 {
+			err = rejected[i]
+		}
 		if err == nil {
 			err = e.record(ctx, b, i, &records[n])
 		}
@@ -86,15 +90,15 @@ func (e *encoding) encode(ctx context.Context, b *record.Batch) ([]kgo.Record, e
 		}
 		records[n] = kgo.Record{}
 		if err := e.reject(ctx, b, i, err); err != nil {
-			return nil, err
+			return outgoing{}, err
 		}
 	}
 	e.reportScatteredChanges(b)
 	e.reportFolded()
 	if n == 0 {
-		return nil, nil
+		return outgoing{}, nil
 	}
-	return records[:n], e.reportMovingKeys(ctx)
+	return outgoing{records[:n], e.value.buffer}, e.reportMovingKeys(ctx)
 }
 
 // reject reports a row that cannot be written. Other errors are returned.
@@ -109,14 +113,26 @@ func (e *encoding) reject(ctx context.Context, b *record.Batch, i int, err error
 
 // part encodes some columns of b.
 func part(ctx context.Context, with plugin.MessageEncoder, b *record.Batch, schema *record.Schema, columns []int, messages *[]plugin.Message) (map[int]error, error) {
-	*messages = slices.Grow((*messages)[:0], b.Rows())[:b.Rows()]
-	clear(*messages)
-	for i := range *messages {
-		(*messages)[i].Partition = -1
-	}
+	*messages = blank(*messages, b.Rows(), with)
 	some := project(b, schema, columns)
 	defer some.Release()
 	return with.Encode(ctx, some, *messages)
+}
+
+// blank returns n messages for an encoder, in the memory of its last ones.
+func blank(last []plugin.Message, n int, with plugin.MessageEncoder) []plugin.Message {
+	if n > cap(last) {
+		return slices.Clip(slices.Repeat([]plugin.Message{{Partition: -1}}, max(n, min(2*cap(last), plugin.BatchRows))))[:n]
+	}
+	messages := last[:n]
+	if pooled, ok := with.(*pooledEncoder); ok && pooled.buffer != nil { // EncodeInto sets every value, and nothing else
+		return messages
+	}
+	clear(messages)
+	for i := range messages {
+		messages[i].Partition = -1
+	}
+	return messages
 }
 
 // failure is an error that has nothing to do with the row.

@@ -164,8 +164,8 @@ func (w *transactionWriter) Write(ctx context.Context, _ int, b *record.Batch) e
 
 // write begins a transaction if none is open.
 func (w *transactionWriter) write(ctx context.Context, b *record.Batch) error {
-	records, err := w.encode(ctx, b)
-	if err != nil || len(records) == 0 {
+	out, err := w.encode(ctx, b)
+	if err != nil || len(out.records) == 0 {
 		return err
 	}
 	if !w.open {
@@ -176,7 +176,7 @@ func (w *transactionWriter) write(ctx context.Context, b *record.Batch) error {
 		w.timer = time.AfterFunc(w.lasting, w.commitInTime)
 	}
 	w.rows += b.Rows()
-	w.send(ctx, records)
+	w.send(ctx, out)
 	return w.err()
 }
 
