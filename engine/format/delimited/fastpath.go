@@ -234,9 +234,37 @@ func usualTimestamps(t record.Type) usualCells[int64] {
 	}
 }
 
+// shortTexts copies plain cells of up to blocks.Slack bytes to values[size:] as long as it has room, and returns the new size and
+// their number. Without calls, this loop fits the registers.
+//
+//go:noinline
+func shortTexts(values []byte, size int, ends []int32, cells []Cell, data []byte) (int, int) {
+	values, data = values[:len(values):len(values)], data[:len(data):len(data)]
+	ends = ends[:len(cells)]
+	for i, cell := range cells {
+		from := int(cell.From)
+		if cell.N-1 >= blocks.Slack || from+blocks.Slack > len(data) || size+blocks.Slack > len(values) {
+			return size, i
+		}
+		text := data[from : from+blocks.Slack : from+blocks.Slack]
+		if text[0] <= ' ' {
+			return size, i
+		}
+		blocks.CopySlack(values[size:size+blocks.Slack:size+blocks.Slack], text)
+		size += int(cell.N)
+		ends[i] = int32(size)
+	}
+	return size, len(cells)
+}
+
 // usualTexts is like a usualCells for cells whose bytes are their text. It appends them to values, and stores where they end.
 func usualTexts(values []byte, ends []int32, cells []Cell, data []byte, onlyQuoted bool) ([]byte, int) {
-	for i, cell := range cells {
+	size, i := len(values), 0
+	if !onlyQuoted {
+		size, i = shortTexts(values[:cap(values)], size, ends, cells, data)
+	}
+	for values = values[:size]; i < len(cells); i++ {
+		cell := cells[i]
 		if cell.N&(Quoted|Escaped) != Quoted && (onlyQuoted || !plain(data, cell)) {
 			return values, i
 		}
