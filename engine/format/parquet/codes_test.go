@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
+	"github.com/apache/arrow-go/v18/arrow/decimal128"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/format/codec/dictionary"
@@ -18,7 +19,8 @@ import (
 
 func TestCodesDoNotChangeTheWrittenFile(t *testing.T) {
 	t.Parallel()
-	schema := columnartest.Schema(t, "short", "string", "long", "string", "sparse", "string", "growing", "string")
+	schema := columnartest.Schema(t, "short", "string", "long", "string", "sparse", "string", "growing", "string",
+		"number", "int", "narrow", "decimal(12,2)", "wide", "decimal(30,2)")
 	rng := rand.New(rand.NewPCG(1, 1))
 	b := array.NewRecordBuilder(memory.DefaultAllocator, schema.Arrow())
 	add := func(column int, text string, null bool) {
@@ -33,6 +35,11 @@ func TestCodesDoNotChangeTheWrittenFile(t *testing.T) {
 		add(1, strings.Repeat("long text ", rng.IntN(40)), rng.IntN(10) == 0) // the writer divides such batches
 		add(2, fmt.Sprint(rng.IntN(50)), row%20_000 < 9000)
 		add(3, fmt.Sprintf("%0100d", max(row%20_000, 5000)), false) // outgrows the dictionary
+		valid := []bool{rng.IntN(10) > 0}
+		decimal := []decimal128.Num{decimal128.FromI64(rng.Int64N(60) - 20)}
+		b.Field(4).(*array.Int32Builder).AppendValues([]int32{rng.Int32N(50)}, valid)
+		b.Field(5).(*array.Decimal128Builder).AppendValues(decimal, nil)
+		b.Field(6).(*array.Decimal128Builder).AppendValues(decimal, valid)
 	}
 	want := record.NewBatch(schema, b.NewRecordBatch())
 	write := func(groupRows int64, batches []*record.Batch) []byte {
@@ -63,7 +70,7 @@ func TestCodesDoNotChangeTheWrittenFile(t *testing.T) {
 	var plain []*record.Batch
 	for _, b := range coded {
 		rows, codes := b.Data.(*dictionary.CodedRows).Borrow()
-		if codes[0].Origin == nil || codes[1].Origin == nil {
+		if codes[0].Origin == nil || codes[1].Origin == nil || codes[4].Origin == nil || codes[6].Origin == nil {
 			t.Fatal("a column with a dictionary has no codes")
 		}
 		plain = append(plain, record.NewBatch(schema, rows))
@@ -99,4 +106,42 @@ func TestPageMemoryIsClearedAndLargeEnough(t *testing.T) {
 			m.Free(b)
 		}
 	}
+}
+
+func TestLargeDictionaryTakesValuesWithAndWithoutCodes(t *testing.T) {
+	t.Parallel()
+	schema := columnartest.Schema(t, "n", "bigint")
+	rng := rand.New(rand.NewPCG(1, 1))
+	origin := &dictionary.Origin{Entries: 1 << 16}
+	var out bytes.Buffer
+	w, err := parquet.NewWriter(&out, schema, parquet.Options{Codec: parquet.Snappy, Message: "m"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var want []*record.Batch
+	for batch := range 33 {
+		b := array.NewRecordBuilder(memory.DefaultAllocator, schema.Arrow())
+		codes := dictionary.Codes{Origin: origin}
+		for range 5001 {
+			v := rng.IntN(20_000 + batch*1000) // the indexes get wider within the second page
+			b.Field(0).(*array.Int64Builder).Append(int64(v))
+			codes.Indexes = append(codes.Indexes, uint16(v))
+		}
+		rows := b.NewRecordBatch()
+		want = append(want, record.NewBatch(schema, rows))
+		if batch%3 == 0 {
+			rows = dictionary.NewCodedRows(rows, []dictionary.Codes{codes}, nil)
+		}
+		if err := w.Write(rows); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := w.Close(); err != nil {
+		t.Fatal(err)
+	}
+	got, err := columnartest.Read(columnartest.Reading(t, Format{}, nil), out.Bytes(), columnartest.Whole, 0, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	columnartest.SameRows(t, want, got)
 }

@@ -16,7 +16,7 @@ type flatDecimals struct {
 func (v *flatDecimals) setDictionary(plain []byte, n int) error {
 	entries := flatDecimals{width: v.width}
 	_, err := entries.addPlain(plain, n)
-	v.dictionary = entries.out
+	v.setEntries(entries.out)
 	return err
 }
 

@@ -29,20 +29,60 @@ type flatValues interface {
 	codes() dictionary.Codes
 }
 
+// flatCodes collects the codes of an array.
+type flatCodes struct {
+	origin  *dictionary.Origin // nil if there are too many entries for codes
+	indexes []uint16           // of the values since begin or setDictionary that came from the dictionary
+}
+
+// setOrigin starts the codes of a new dictionary.
+func (c *flatCodes) setOrigin(entries int) {
+	*c = flatCodes{}
+	if entries <= 1<<16 {
+		c.origin = &dictionary.Origin{Entries: entries}
+	}
+}
+
+// extendCodes returns the place for n more codes of an array that has at most the given rows.
+func (c *flatCodes) extendCodes(memory *arrayMemory, n, rows int) []uint16 {
+	if c.indexes == nil {
+		c.indexes = allocate[uint16](memory, rows)
+	}
+	c.indexes = c.indexes[:len(c.indexes)+n]
+	return c.indexes[len(c.indexes)-n:]
+}
+
+// codesOf returns the codes if each of the array's values has one.
+func (c *flatCodes) codesOf(values int) dictionary.Codes {
+	if len(c.indexes) != values {
+		return dictionary.Codes{}
+	}
+	return dictionary.Codes{Origin: c.origin, Indexes: c.indexes}
+}
+
 // flatNumbers are values of a fixed size. addPlain is for those that Arrow stores like Parquet.
 type flatNumbers[T uint32 | uint64 | decimal128.Num] struct {
 	memory          *arrayMemory
 	dictionary, out []T
+	flatCodes
 }
 
 func (v *flatNumbers[T]) setDictionary(plain []byte, n int) error {
 	entries := flatNumbers[T]{}
 	_, err := entries.addPlain(plain, n)
-	v.dictionary = entries.out
+	v.setEntries(entries.out)
 	return err
 }
 
-func (v *flatNumbers[T]) begin(n int) { v.out = allocate[T](v.memory, n) }
+func (v *flatNumbers[T]) setEntries(entries []T) {
+	v.dictionary = entries
+	v.setOrigin(len(entries))
+}
+
+func (v *flatNumbers[T]) begin(n int) {
+	v.out = allocate[T](v.memory, n)
+	v.indexes = nil
+}
 
 func (v *flatNumbers[T]) extend(n int) []T {
 	v.out = slices.Grow(v.out, n)[:len(v.out)+n]
@@ -59,12 +99,13 @@ func (v *flatNumbers[T]) addPlain(plain []byte, n int) ([]byte, error) {
 
 func (v *flatNumbers[T]) addIndexed(indexes []uint32) error {
 	out := v.extend(len(indexes))[:len(indexes)]
+	codes := v.extendCodes(v.memory, len(indexes), cap(v.out))[:len(indexes)]
 	entries := v.dictionary
 	for i, index := range indexes {
 		if uint(index) >= uint(len(entries)) {
 			return errPage
 		}
-		out[i] = entries[index]
+		out[i], codes[i] = entries[index], uint16(index)
 	}
 	return nil
 }
@@ -82,8 +123,7 @@ func (v *flatNumbers[T]) end(rows int, valid []byte) []*memory.Buffer {
 	return []*memory.Buffer{memory.NewBufferBytes(arrow.GetBytes(out))}
 }
 
-// codes returns none, because a writer looks up a number about as fast as a code.
-func (v *flatNumbers[T]) codes() dictionary.Codes { return dictionary.Codes{} }
+func (v *flatNumbers[T]) codes() dictionary.Codes { return v.codesOf(len(v.out)) }
 
 // flatTexts are byte arrays.
 type flatTexts struct {
@@ -95,9 +135,8 @@ type flatTexts struct {
 	entries []span
 	texts   []byte // followed by blocks.Slack bytes
 	longest int32
-	origin  *dictionary.Origin // nil if there are too many entries for codes
 
-	indexes []uint16 // of the values since begin or setDictionary that came from the dictionary
+	flatCodes
 }
 
 // span is where an entry of a dictionary is in its texts.
@@ -119,10 +158,7 @@ func (v *flatTexts) setDictionary(plain []byte, n int) error {
 		v.entries[i] = span{from: d.offsets[i], length: d.offsets[i+1] - d.offsets[i]}
 		v.longest = max(v.longest, v.entries[i].length)
 	}
-	v.origin, v.indexes = nil, nil
-	if n <= 1<<16 {
-		v.origin = &dictionary.Origin{Entries: n}
-	}
+	v.setOrigin(n)
 	return nil
 }
 
@@ -150,14 +186,15 @@ func (v *flatTexts) addPlain(plain []byte, n int) ([]byte, error) {
 }
 
 func (v *flatTexts) addIndexed(indexes []uint32) error {
-	if v.indexes == nil {
-		v.indexes = allocate[uint16](v.memory, cap(v.offsets))
+	first := len(v.offsets)
+	v.offsets = v.offsets[:first+len(indexes)]
+	codes := v.extendCodes(v.memory, len(indexes), cap(v.offsets))
+	if v.longest <= blocks.Slack {
+		n := v.copyShort(v.offsets[first:], codes, indexes)
+		first += n
+		codes, indexes = codes[n:], indexes[n:]
 	}
-	first := len(v.offsets) - 1
-	coded := len(v.indexes)
-	v.offsets = v.offsets[:first+1+len(indexes)]
-	v.indexes = v.indexes[:coded+len(indexes)]
-	size := measure(v.offsets[first+1:], v.indexes[coded:], indexes, v.entries, len(v.data))
+	size := measure(v.offsets[first:], codes, indexes, v.entries, len(v.data))
 	if size < 0 {
 		return errPage
 	} else if size > math.MaxInt32 {
@@ -165,11 +202,6 @@ func (v *flatTexts) addIndexed(indexes []uint32) error {
 	}
 	if need := size + blocks.Slack; need > cap(v.data) {
 		v.data = append(allocate[byte](v.memory, max(need, len(v.data)*3/2)), v.data...)
-	}
-	if v.longest <= blocks.Slack {
-		copyShort(v.data[:size+blocks.Slack], v.offsets[first:], indexes, v.entries, v.texts)
-		v.data = v.data[:size]
-		return nil
 	}
 	data := v.data
 	for _, index := range indexes {
@@ -193,21 +225,33 @@ func measure(ends []int32, codes []uint16, indexes []uint32, entries []span, siz
 	return size
 }
 
-// copyShort copies blocks.Slack bytes for each value. The next value overwrites the excess.
-func copyShort(data []byte, starts []int32, indexes []uint32, entries []span, texts []byte) {
-	starts = starts[:len(indexes)]
-	for i, index := range indexes {
-		from, to := int(entries[index].from), int(starts[i])
-		blocks.CopySlack(data[to:to+blocks.Slack], texts[from:from+blocks.Slack])
+// copyShort adds values of up to blocks.Slack bytes, with their ends and codes, as long as their indexes are valid and data has room.
+// It returns how many these are. It always copies blocks.Slack bytes, and the next value overwrites the excess.
+//
+//go:noinline
+func (v *flatTexts) copyShort(ends []int32, codes []uint16, indexes []uint32) int {
+	type block = [blocks.Slack]byte
+	ends, codes = ends[:len(indexes)], codes[:len(indexes)]
+	data := unsafe.Pointer(unsafe.SliceData(v.data)) // with slices, the loop would not fit the registers
+	texts := unsafe.Pointer(unsafe.SliceData(v.texts))
+	entries := v.entries
+	size, last := len(v.data), min(cap(v.data), math.MaxInt32)-blocks.Slack
+	i := 0
+	for ; i < len(indexes); i++ {
+		index := indexes[i]
+		if uint(index) >= uint(len(entries)) || size > last {
+			break
+		}
+		codes[i] = uint16(index)
+		blocks.CopySlack((*block)(unsafe.Add(data, size))[:], (*block)(unsafe.Add(texts, entries[index].from))[:])
+		size += int(entries[index].length)
+		ends[i] = int32(size)
 	}
+	v.data = v.data[:size]
+	return i
 }
 
-func (v *flatTexts) codes() dictionary.Codes {
-	if len(v.indexes) != len(v.offsets)-1 {
-		return dictionary.Codes{}
-	}
-	return dictionary.Codes{Origin: v.origin, Indexes: v.indexes}
-}
+func (v *flatTexts) codes() dictionary.Codes { return v.codesOf(len(v.offsets) - 1) }
 
 func (v *flatTexts) end(rows int, valid []byte) []*memory.Buffer {
 	offsets := v.offsets[:rows+1]

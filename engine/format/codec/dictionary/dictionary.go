@@ -11,6 +11,7 @@ type Ints struct {
 	slots  []uint32 // number + 1, or 0 if free; open addressing
 	shift  uint
 	values []int64
+	coded  translation
 }
 
 // Values are the entries, by number.
@@ -23,42 +24,80 @@ func (d *Ints) Reset() {
 	}
 	clear(d.slots)
 	d.values = d.values[:0]
+	d.coded.origin = nil
 }
 
 // Number appends the number of each value to dst, and adds new values to the dictionary.
 func (d *Ints) Number(dst []uint32, values []int64) []uint32 {
 	dst = slices.Grow(dst, len(values))[:len(dst)+len(values)]
-	for out := dst[len(dst)-len(values):]; ; {
-		n, free := d.known(out, values)
-		out, values = out[n:], values[n:]
-		if len(values) == 0 {
+	out := dst[len(dst)-len(values):]
+	for len(d.values) > sparseSlots/2 && len(values) >= stageValues {
+		d.numberInStages((*[stageValues]uint32)(out), (*[stageValues]int64)(values))
+		out, values = out[stageValues:], values[stageValues:]
+	}
+	for i := 0; ; i++ {
+		i += atHome(out[i:], values[i:], d.slots, d.values, d.shift)
+		if i == len(values) {
 			return dst
 		}
-		d.insert(values[0], free)
+		out[i] = d.numberOne(values[i])
 	}
 }
 
-// known numbers values up to the first new one. It returns how many these are, and the slot for the new one.
-func (d *Ints) known(out []uint32, values []int64) (n int, free uint64) {
-	slots := d.slots
-	entries := d.values
-	shift := d.shift & 63
-	out = out[:len(values)]
-	for i := 0; ; i++ {
-		i += atHome(out[i:], values[i:], slots, entries, shift)
-		if i == len(values) {
-			return i, 0
+const (
+	sparseSlots = 1 << 14 // the size up to which a hash table has few collisions and stays in the processor's cache
+	stageValues = 256     // so that a place is a byte
+)
+
+// numberInStages is Number for a large table. It tries the first slots of all values without branches, so that the cache misses
+// overlap, then the second slots of the remaining ones, and so on.
+func (d *Ints) numberInStages(out *[stageValues]uint32, values *[stageValues]int64) {
+	var places [stageValues]uint8
+	for i := range places {
+		places[i] = uint8(i)
+	}
+	left := places[:]
+	for step := range uint64(3) {
+		before := len(left)
+		left = d.probe(out, values, left, step)
+		if 2*len(left) > before { // mostly new values
+			break
 		}
-		v := values[i]
-		for h := uint64(v) * 0x9e3779b97f4a7c15 >> shift; ; h = (h + 1) & uint64(len(slots)-1) {
-			number := slots[h] - 1
-			if uint(number) >= uint(len(entries)) {
-				return i, h
-			}
-			if entries[number] == v {
-				out[i] = number
-				break
-			}
+	}
+	for _, i := range left {
+		out[i] = d.numberOne(values[i])
+	}
+}
+
+// probe numbers the values at places that are step slots after their first one. It returns the other places.
+func (d *Ints) probe(out *[stageValues]uint32, values *[stageValues]int64, places []uint8, step uint64) []uint8 {
+	slots, entries := d.slots, d.values
+	shift := d.shift & 63
+	for _, i := range places {
+		slot := slots[(uint64(values[i])*0x9e3779b97f4a7c15>>shift+step)&uint64(len(slots)-1)]
+		out[i] = max(slot, 1) - 1 // any entry will do for a free slot
+	}
+	var differences [stageValues]uint64
+	for _, i := range places {
+		differences[i] = uint64(entries[out[i]] ^ values[i])
+	}
+	n := uint64(0)
+	for _, i := range places {
+		places[n] = i
+		n += (differences[i] | -differences[i]) >> 63
+	}
+	return places[:n]
+}
+
+// numberOne returns the number of v, and adds v to the dictionary if it is new.
+func (d *Ints) numberOne(v int64) uint32 {
+	for h := uint64(v) * 0x9e3779b97f4a7c15 >> (d.shift & 63); ; h = (h + 1) & uint64(len(d.slots)-1) {
+		switch slot := d.slots[h]; {
+		case slot == 0:
+			d.insert(v, h)
+			return uint32(len(d.values) - 1)
+		case d.values[slot-1] == v:
+			return slot - 1
 		}
 	}
 }
@@ -80,7 +119,7 @@ func atHome(out []uint32, values []int64, slots []uint32, entries []int64, shift
 
 // crowded reports whether a hash table should grow. Small ones stay sparse, because each collision costs a mispredicted branch.
 func crowded(entries, slots int) bool {
-	return entries*2 > slots || (entries*8 > slots && slots < 1<<14)
+	return entries*2 > slots || (entries*8 > slots && slots < sparseSlots)
 }
 
 func (d *Ints) insert(v int64, slot uint64) {
@@ -89,6 +128,9 @@ func (d *Ints) insert(v int64, slot uint64) {
 	d.slots[slot] = n
 	if crowded(len(d.values), len(d.slots)) {
 		d.slots = make([]uint32, 2*len(d.slots))
+		clear(d.slots) // new memory that is first read and then written has two page faults
+		// append would copy the entries more often.
+		d.values = append(make([]int64, 0, 2*len(d.values)), d.values...)
 		d.shift--
 		mask := uint64(len(d.slots) - 1)
 		for i, old := range d.values {
@@ -107,9 +149,7 @@ type Bytes struct {
 	slots []bytesSlot
 	data  []byte
 	ends  []int32 // 0, and the end of each entry in data
-
-	origin *Origin  // of the last Codes
-	byCode []uint32 // for each of its indexes: number + 1, or 0 if unknown
+	coded translation
 }
 
 type bytesSlot struct{ hash, number uint32 } // number + 1, or 0 if free
@@ -129,7 +169,7 @@ func (d *Bytes) Reset() {
 		d.slots = make([]bytesSlot, 1024)
 	}
 	clear(d.slots)
-	d.tiny, d.origin = nil, nil
+	d.tiny, d.coded.origin = nil, nil
 	d.data = d.data[:0]
 	d.ends = append(d.ends[:0], 0)
 }

@@ -2,6 +2,7 @@ package parquet
 
 import (
 	"encoding/binary"
+	"math"
 	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -37,6 +38,10 @@ type scratch struct {
 // sample is the number of values after which a dictionary is dropped if it does not save space.
 const sample = 4096
 
+// cachedEntries is the size above which a dictionary of numbers leaves the processor's cache between two batches. The values of a
+// whole page are then looked up together, so the dictionary may exceed its limits by one page.
+const cachedEntries = 16 << 10
+
 // column writes the column chunks of a leaf of the schema, one after another.
 type column struct {
 	node           *node
@@ -49,13 +54,18 @@ type column struct {
 	def, rep []uint8 // levels; def is empty until a flat column has a null
 	plain    []byte  // values, or dictionary indexes in numbers
 	numbers  []uint32
+	runs     indexRuns // the indexes before those in numbers
+	deferred []int64   // the values after those in numbers
 
 	// The dictionary of the current chunk.
 	numbered  bool // new values are added to the dictionary
 	ints64    dictionary.Ints
 	strings   dictionary.Bytes
-	seen      int // values since the start of the chunk, without nulls
-	plainSize int // size of the values in numbers if they were PLAIN
+	seen      int     // values since the start of the chunk, without nulls
+	plainSize int     // size of the values in numbers if they were PLAIN
+	sampled   float64 // the share of distinct values in the sample, or 0 before it is complete
+
+	words wordsTrial
 
 	chunk chunk
 	codes dictionary.Codes // of the values of the current batch that are yet to be added
@@ -85,6 +95,7 @@ func (c *column) begin() {
 	c.chunk.bounds.reset()
 	c.chunk = chunk{pages: c.chunk.pages, bounds: c.chunk.bounds}
 	c.seen, c.plainSize = 0, 0
+	c.sampled = 0
 	c.numbered = c.node.physical != boolean
 	switch {
 	case !c.numbered:
@@ -150,7 +161,7 @@ func (c *column) addNested(arr arrow.Array, s slots) error {
 
 // values adds the values at the given indexes, or all of them if at is nil.
 func (c *column) values(arr arrow.Array, at []int32) error {
-	if n := len(c.numbers); c.numbered && n >= pieceRows { // the page will probably get full, and append grows by only a quarter
+	if n := len(c.numbers); c.numbered && !c.chunk.numbered && n >= pieceRows { // the page will probably get full, and append grows by only a quarter
 		c.numbers = slices.Grow(c.numbers, max(c.file.limits.pageValues+pieceRows-n, 0))
 	}
 	switch {
@@ -169,16 +180,43 @@ func (c *column) values(arr arrow.Array, at []int32) error {
 		if err != nil {
 			return err
 		}
-		c.seen += len(v)
-		if c.numbered {
-			c.numbers = c.ints64.Number(c.numbers, v)
-			c.plainSize += len(v) * c.node.width
-		} else {
-			c.plain = appendPlain(c.plain, v, c.node)
-			c.bound(v)
-		}
+		c.integers(v)
 	}
 	return c.checkLimits()
+}
+
+// integers adds the result of gather.
+func (c *column) integers(v []int64) {
+	c.seen += len(v)
+	switch codes := c.takeCodes(len(v)); {
+	case !c.numbered:
+		c.plain = appendPlain(c.plain, v, c.node)
+		c.bound(v)
+		return
+	case codes.Origin != nil:
+		c.numberDeferred()
+		c.numbers = c.ints64.NumberCoded(c.numbers, v, codes)
+	case c.chunk.numbered && c.entries() > cachedEntries && c.levelsOff(): // stays true until numberDeferred
+		room := max(c.file.limits.pageValues-len(c.deferred), 0)
+		c.deferred = append(slices.Grow(c.deferred, room), v...)
+	default:
+		c.numbers = c.ints64.Number(c.numbers, v)
+	}
+	c.plainSize += len(v) * c.node.width
+}
+
+func (c *column) numberDeferred() {
+	c.numbers = c.ints64.Number(c.numbers, c.deferred)
+	c.deferred = c.deferred[:0]
+}
+
+// takeCodes returns the codes of the next n values.
+func (c *column) takeCodes(n int) dictionary.Codes {
+	codes := c.codes
+	if codes.Origin != nil {
+		codes.Indexes, c.codes.Indexes = codes.Indexes[:n], codes.Indexes[n:]
+	}
+	return codes
 }
 
 // booleans adds booleans, which take one byte each until the page is written.
@@ -215,11 +253,7 @@ func (c *column) byteStrings(data []byte, offsets, at []int32) {
 	if n <= 0 {
 		return
 	}
-	codes := c.codes
-	if codes.Origin != nil {
-		codes.Indexes, c.codes.Indexes = codes.Indexes[:n], codes.Indexes[n:]
-	}
-	switch {
+	switch codes := c.takeCodes(n); {
 	case !c.numbered && at == nil && c.node.physical == byteArray:
 		c.plain = appendTexts(c.plain, data, offsets)
 		c.chunk.bounds.texts(data, offsets)
@@ -300,10 +334,16 @@ func (c *column) size() int {
 
 // checkLimits drops the dictionary if it does not save space, and writes the page if it is full.
 func (c *column) checkLimits() error {
+	if c.slots >= c.file.limits.pageValues {
+		c.numberDeferred()
+	}
 	if c.numbered {
 		first := !c.chunk.numbered
+		if c.sampled == 0 && c.seen >= sample {
+			c.sampled = c.distinct()
+		}
 		switch {
-		case first && c.seen >= sample && c.seen < 4*sample && c.entries()*5 > c.seen*4:
+		case first && c.seen >= sample && c.seen < 4*sample && c.distinct() > 0.8 && !c.mayFit():
 			c.dropDictionary()
 		case c.entries() > c.file.limits.entries || c.size() > c.file.limits.dictSize:
 			if !first {
@@ -315,7 +355,33 @@ func (c *column) checkLimits() error {
 	if c.slots >= c.file.limits.pageValues || len(c.plain) >= c.file.limits.pageBytes {
 		return c.writePage()
 	}
+	if c.numbered && c.chunk.numbered && len(c.numbers) >= pieceRows/2 {
+		return c.encodeIndexes() // while they are in the processor's cache
+	}
 	return nil
+}
+
+// distinct returns the share of the values so far that were new to the dictionary.
+func (c *column) distinct() float64 { return float64(c.entries()) / float64(c.seen) }
+
+// levelsOff reports whether new values have become rarer since the sample, which they do not in a sorted column.
+func (c *column) levelsOff() bool { return c.distinct() < 0.7*c.sampled }
+
+// mayFit reports whether numbers of eight bytes have repeated as often as random draws from a full dictionary would.
+func (c *column) mayFit() bool {
+	const tolerance = 1.01 // for chance
+	full := float64(c.file.limits.entries)
+	expected := full * (1 - math.Exp(-float64(c.seen)/full))
+	return c.node.width == 8 && float64(c.entries()) <= tolerance*expected
+}
+
+// dictionaryPays reports, at the end of the first page, whether the dictionary saves space or will do so in the next pages.
+func (c *column) dictionaryPays() bool {
+	size := c.size() + len(c.numbers)*widthOf(uint32(c.entries()))/8
+	if 4*size < 3*c.plainSize {
+		return true
+	}
+	return c.slots >= c.file.limits.pageValues && c.levelsOff() && c.mayFit()
 }
 
 // beforeValues keeps very large values out of the dictionary, which would hold another copy of them.

@@ -2,7 +2,10 @@ package parquet
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
+	"io"
+	"math/rand/v2"
 	"slices"
 	"testing"
 
@@ -90,6 +93,38 @@ func TestHybridRunsAndPackedValues(t *testing.T) {
 	} {
 		if got := appendHybrid(nil, c.in, c.width); !bytes.Equal(got, c.want) {
 			t.Errorf("%v at %d bits: %x, want %x", c.in, c.width, got, c.want)
+		}
+	}
+}
+
+func TestLargeDictionaryIsKeptIfItLevelsOff(t *testing.T) {
+	t.Parallel()
+	rng := rand.New(rand.NewPCG(1, 1))
+	schema := (&record.Schema{Columns: []record.Column{{Name: "n", Type: record.Of(record.BigInt)}}}).Freeze()
+	for _, c := range []struct {
+		name  string
+		rows  int64
+		value func(i int64) int64
+		want  bool
+	}{
+		{"fits", 70_000, func(int64) int64 { return rng.Int64N(50_000) }, true},
+		{"too few rows", 30_000, func(int64) int64 { return rng.Int64N(50_000) }, false},
+		{"too many values", 70_000, func(int64) int64 { return rng.Int64N(100_000) }, false},
+		{"sorted", 70_000, func(i int64) int64 { return i * 6 / 10 }, false},
+	} {
+		w, err := NewWriter(io.Discard, schema, Options{Message: "m"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		b := array.NewRecordBuilder(memory.DefaultAllocator, schema.Arrow())
+		for i := range c.rows {
+			b.Field(0).(*array.Int64Builder).Append(c.value(i))
+		}
+		if err := errors.Join(w.Write(b.NewRecordBatch()), w.Close()); err != nil {
+			t.Fatal(err)
+		}
+		if got := w.groups[0].columns[0].numbered; got != c.want {
+			t.Errorf("%s: has a dictionary: %v, want %v", c.name, got, c.want)
 		}
 	}
 }

@@ -49,3 +49,22 @@ func TestPackedValuesAreReadFromAnyBit(t *testing.T) {
 		}
 	}
 }
+
+func TestPackedValuesHaveEachBitInItsPlace(t *testing.T) {
+	t.Parallel()
+	rng := rand.New(rand.NewPCG(1, 1))
+	for width := 1; width <= 32; width++ {
+		for n := 1; n < 70; n++ {
+			values := make([]uint32, n)
+			want := make([]byte, (n+7)/8*width)
+			for i := range n * width {
+				bit := rng.Uint32N(2)
+				values[i/width] |= bit << (i % width)
+				want[i/8] |= byte(bit) << (i % 8)
+			}
+			if got := appendPacked(nil, values, width)[1:]; !bytes.Equal(got, want) {
+				t.Fatalf("%v at %d bits: %x, want %x", values, width, got, want)
+			}
+		}
+	}
+}

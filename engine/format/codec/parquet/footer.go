@@ -40,9 +40,11 @@ func (w *Writer) endGroup() error {
 			m.dictionary = w.offset
 			var head blocks.Bytes
 			w.body = c.dictionaryBody(w.body[:0])
-			if err := w.page(&head, &m.uncompressed, w.body, dictionaryPage, int32(c.entries()), encPlain); err != nil {
+			packed, err := w.codec.compress(w.body)
+			if err != nil {
 				return err
 			}
+			m.uncompressed += w.page(&head, packed, len(w.body), dictionaryPage, int32(c.entries()), encPlain)
 			if err := head.Flush(counting{w}, &w.free); err != nil {
 				return err
 			}

@@ -103,6 +103,11 @@ func unpackNarrow(out []uint32, data []byte, bit, width uint) (n int) {
 // unpack reads values from a bit of data on, and returns the bit after them.
 func unpack(out []uint32, data []byte, bit, width uint) uint {
 	mask := uint32(1<<width - 1)
+	if from := int(bit / 8); hasVectors && bit%8+8*width <= 128 {
+		groups := min(len(out)/8, max(len(data)-from-16, 0)/int(width))
+		unpackVectors(out, data[from:], groups, bit%8, width)
+		out, bit = out[8*groups:], bit+8*uint(groups)*width
+	}
 	if width <= 14 {
 		n := unpackNarrow(out, data, bit, width)
 		out, bit = out[n:], bit+uint(n)*width

@@ -26,10 +26,10 @@ func (c *column) writePage() error {
 	if c.slots == 0 {
 		return nil
 	}
+	c.numberDeferred()
 	numbered := c.numbered
 	if numbered && !c.chunk.numbered {
-		// The first page decides whether dictionary indexes are smaller than values.
-		numbered = 4*(c.size()+len(c.numbers)*widthOf(uint32(c.entries()))/8) < 3*c.plainSize
+		numbered = c.dictionaryPays()
 		if !numbered {
 			c.dropDictionary()
 		}
@@ -39,9 +39,12 @@ func (c *column) writePage() error {
 	switch {
 	case numbered:
 		encoding = encRLEDictionary
-		width := max(1, widthOf(uint32(c.entries()-1)))
-		body = append(body, byte(width))
-		body = appendHybrid(body, c.numbers, width)
+		if err := c.encodeIndexes(); err != nil {
+			return err
+		}
+		body = append(append(body, byte(c.runs.width)), c.runs.data...)
+		body = appendHybrid(body, c.numbers, c.runs.width)
+		c.runs = indexRuns{data: c.runs.data[:0]}
 		c.chunk.numbered = true
 	case c.node.physical == boolean:
 		for i := 0; i < len(c.plain); i += 8 {
@@ -71,7 +74,44 @@ func (c *column) writePage() error {
 	c.rep = c.rep[:0]
 	c.plain = c.plain[:0]
 	c.numbers = c.numbers[:0]
-	return c.file.page(&c.chunk.pages, &c.chunk.uncompressed, body, dataPage, values, encoding)
+	packed, err := c.compress(body, encoding)
+	if err != nil {
+		return err
+	}
+	c.chunk.uncompressed += c.file.page(&c.chunk.pages, packed, len(body), dataPage, values, encoding)
+	return nil
+}
+
+// indexRuns are dictionary indexes in the hybrid encoding.
+type indexRuns struct {
+	data         []byte
+	count, width int
+}
+
+// encodeIndexes moves all but the last few of numbers to runs.
+func (c *column) encodeIndexes() error {
+	if width := max(1, widthOf(uint32(c.entries()-1))); width != c.runs.width { // a page has one width, so start again
+		earlier := make([]uint32, c.runs.count)
+		reader := NewHybridReader(c.runs.data, uint(c.runs.width))
+		if err := reader.Read(earlier); err != nil {
+			return err
+		}
+		c.numbers = slices.Insert(c.numbers, 0, earlier...)
+		c.runs = indexRuns{data: c.runs.data[:0], width: width}
+	}
+	var rest []uint32
+	c.runs.data, rest = appendRuns(c.runs.data, c.numbers, c.runs.width)
+	c.runs.count += len(c.numbers) - len(rest)
+	c.numbers = append(c.numbers[:0], rest...)
+	return nil
+}
+
+// compress returns a compressed data page, which is valid until the file's next page.
+func (c *column) compress(body []byte, encoding int32) ([]byte, error) {
+	if c.file.codec.codec == Snappy && c.node.physical == int64s && encoding == encPlain {
+		return c.words.compress(c.file.codec, body)
+	}
+	return c.file.codec.compress(body)
 }
 
 // appendLevels appends the repetition and definition levels, each with a length prefix.
@@ -114,16 +154,12 @@ func (c *column) dictionaryBody(body []byte) []byte {
 	return body
 }
 
-// page compresses a page and appends it to to, with its header.
-func (w *Writer) page(to *blocks.Bytes, uncompressed *int64, body []byte, kind, values, encoding int32) error {
-	packed, err := w.codec.compress(body)
-	if err != nil {
-		return err
-	}
+// page appends a header and a page that was compressed from size bytes. It returns their uncompressed size.
+func (w *Writer) page(to *blocks.Bytes, packed []byte, size int, kind, values, encoding int32) int64 {
 	t := &w.header
 	t.reset()
 	t.i32(1, kind)
-	t.i32(2, int32(len(body)))
+	t.i32(2, int32(size))
 	t.i32(3, int32(len(packed)))
 	t.i32(4, int32(crc32.ChecksumIEEE(packed)))
 	if kind == dictionaryPage {
@@ -139,12 +175,11 @@ func (w *Writer) page(to *blocks.Bytes, uncompressed *int64, body []byte, kind, 
 	}
 	t.close()
 	header := t.end()
-	*uncompressed += int64(len(header) + len(body))
 	w.buffered += int64(len(header) + len(packed))
 	to.Append(&w.free, header)
 	to.Append(&w.free, packed)
-	if len(body) >= largePage {
+	if size >= largePage {
 		w.codec.out = nil
 	}
-	return nil
+	return int64(len(header) + size)
 }

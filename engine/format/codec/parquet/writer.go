@@ -177,12 +177,12 @@ func (w *Writer) Write(rec arrow.RecordBatch) error {
 	return nil
 }
 
-// setCodes gives the flat columns of byte arrays their codes.
+// setCodes gives the flat columns their codes.
 func (w *Writer) setCodes(rows arrow.RecordBatch, codes []dictionary.Codes) {
 	for i, n := range w.root.children {
 		values := rows.Column(i)
 		complete := len(codes[i].Indexes) == values.Len()-values.NullN()
-		if complete && n.column != nil && n.physical == byteArray {
+		if complete && n.column != nil {
 			n.column.codes = codes[i]
 		}
 	}
@@ -221,7 +221,7 @@ func (w *Writer) Buffered() int64 {
 	const perEntry = 16 // of a dictionary's hash table
 	n := w.buffered
 	for _, c := range w.columns {
-		n += int64(cap(c.def) + cap(c.rep) + cap(c.plain) + 4*cap(c.numbers) + c.size() + perEntry*c.entries())
+		n += int64(cap(c.def) + cap(c.rep) + cap(c.plain) + cap(c.runs.data) + 4*cap(c.numbers) + 8*cap(c.deferred) + c.size() + perEntry*c.entries())
 	}
 	return n
 }
