@@ -76,7 +76,10 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 		paths[i] = t.Table()
 	}
 	replayable := map[int]bool{} // by the number of replicas; asking the source may take as long as it has tables
-	consumed := p.Source.Source != nil && p.Source.Source.Traits().Consumes
+	var traits plugin.SourceTraits
+	if p.Source.Source != nil { // the sink of rejected rows has no source
+		traits = p.Source.Source.Traits()
+	}
 	histories, derivations := p.histories(), p.derivations()
 	source, origin := b.sourceOf(n), b.originOf(n)
 	origins := sync.OnceValue(func() []map[string][]string { return trace(p).origins }) // p.traced would keep a lineage without this sink
@@ -108,11 +111,7 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 		j.Tables = paths
 		j.AllowsRejected = b.env.Dirty.MaxCount != 0 || b.env.Dirty.MaxRatio != 0
 		j.Captured = p.Source.ChangeSource != nil
-		// The sink of rejected rows has no source.
-		if p.Source.Source != nil {
-			traits := p.Source.Source.Traits()
-			j.Unordered, j.HasCascades = traits.Unordered, traits.HasCascades
-		}
+		j.Unordered, j.HasCascades = traits.Unordered, traits.HasCascades
 		j.History = histories.reach(inputs, t.Table(), len(tables) == 1)
 		j.Source, j.Origin = source, origin
 		j.Derivation = derivations.reaching(inputs, t.Table(), len(tables) == 1)
@@ -123,7 +122,7 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 			replayable[sn.Replicas] = p.Source.Source != nil && p.replayable(sn.Replicas)
 		}
 		j.Replayable = replayable[sn.Replicas]
-		j.Consumed = consumed
+		j.Consumed = traits.Consumes
 		j.Evolves = b.env.SchemaChanges == schemachange.Apply && p.MayEvolve(b.env)
 		j.Key = p.sinkKey(n, inputs, t.Table(), len(tables) == 1)
 		j.SharesTarget = targets.shares(i)
