@@ -11,6 +11,18 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
+// linkedTable and linkedRows are formats for forTables.
+var (
+	linkedTable = "CREATE TABLE t%[1]d (id bigserial PRIMARY KEY, parent bigint REFERENCES t1, name text); CREATE INDEX ON t%[1]d (name);"
+	linkedRows  = "INSERT INTO t%[1]d (parent, name) SELECT 1, 'name ' || g FROM generate_series(1, " + fmt.Sprint(rowsPerTable) + ") g;"
+)
+
+// linkedDigest returns queries whose results depend on every row, index and foreign key.
+func linkedDigest(tables int64) string {
+	return "SELECT count(*), sum(h) FROM (" + forTables(tables, "SELECT hash_record(t) # %d h FROM t%[1]d t", " UNION ALL ") + `) t;
+SELECT count(*) FROM pg_indexes WHERE tablename ~ '^t[0-9]'; SELECT count(*) FROM pg_constraint WHERE contype = 'f'`
+}
+
 // distance writes to a PostgreSQL server with a round trip of 20 ms, as in another region.
 func (b *bench) distance() error {
 	p := b.comparison("postgres")
@@ -20,9 +32,7 @@ func (b *bench) distance() error {
 	}
 	tables := min(b.sized(200), 200)
 	rows := b.sized(1_000_000)
-	small := forTables(tables, `CREATE TABLE t%d (id bigserial PRIMARY KEY, parent bigint REFERENCES t1, name text);
-CREATE INDEX ON t%[1]d (name);
-INSERT INTO t%[1]d (parent, name) SELECT 1, 'name ' || g FROM generate_series(1, `+fmt.Sprint(rowsPerTable)+") g;", "\n")
+	small := forTables(tables, linkedTable+linkedRows, "\n")
 	large := fmt.Sprintf(`CREATE TABLE t1 AS SELECT g::bigint id, md5(g::text) a, g / 7 b, now() c FROM generate_series(1, %d) g;
 ALTER TABLE t1 ADD PRIMARY KEY (id);`, rows)
 	p.printHeading(fmt.Sprintf("%d tables with indexes and foreign keys, and one table of %s rows", tables, count(rows)))
@@ -54,9 +64,7 @@ func (b *bench) delayed(db database) (database, error) {
 // againstDump copies the tables t1, t2 and so on, which the statements create, to the target's far address.
 func (p *comparison) againstDump(t target, far database, statements string, tables, rows int64) error {
 	from := p.target.sibling("source")
-	digest := "SELECT count(*), sum(h) FROM (" + forTables(tables, "SELECT hash_record(t) # %d h FROM t%[1]d t", " UNION ALL ") + `) t;
-SELECT count(*) FROM pg_indexes WHERE tablename ~ '^t[0-9]'; SELECT count(*) FROM pg_constraint WHERE contype = 'f'`
-	err := cmp.Or(from.recreate(), from.exec("BEGIN; %s COMMIT; VACUUM ANALYZE", statements), p.expectAs(from, rows, digest))
+	err := cmp.Or(from.recreate(), from.exec("BEGIN; %s COMMIT; VACUUM ANALYZE", statements), p.expectAs(from, rows, linkedDigest(tables)))
 	if err != nil {
 		return err
 	}

@@ -36,6 +36,8 @@ var (
 	uuidKeyFloor       = target{"PostgreSQL to PostgreSQL, UUID key", "Time against a pipe of `COPY`", 1.2, 1}
 	mariaDBToMariaDB   = target{"MariaDB to MariaDB", "Speed against mydumper with myloader", 1.5, 2}
 	farTables          = target{"20 ms away: 200 tables", "Time against `pg_dump \\| psql`", 0.2, 0.05}
+	farEmptyTables     = target{"20 ms away: 200 empty tables", "Round trips a table", 3, 2}
+	farFilledTables    = target{"20 ms away: 200 filled tables", "Round trips a table", 3, 2}
 	farLargeTable      = target{"20 ms away: one large table", "Time against `pg_dump \\| psql`", 1.3, 1}
 	farChanges         = target{"20 ms away: changes", "Speed against no delay", 0.7, 0.9}
 	postgresToCSV      = target{"PostgreSQL to CSV", "Speed against `COPY TO` in psql", 0.9, 1.2}
@@ -56,7 +58,8 @@ var (
 	hostedSink         = target{"CSV to hosted Paimon", "Speed against SeaTunnel's local mode", 0.8, 1.5}
 	hostedSource       = target{"Hosted Paimon to Parquet", "Speed against SeaTunnel's local mode", 0.8, 1.5}
 
-	targets = []target{integerKeyFloor, uuidKeyFloor, mariaDBToMariaDB, farTables, farLargeTable, farChanges, oneDay, sortedParquet,
+	targets = []target{integerKeyFloor, uuidKeyFloor, mariaDBToMariaDB, farTables, farLargeTable, farChanges,
+		farEmptyTables, farFilledTables, oneDay, sortedParquet,
 		postgresToPostgres, mariaDBToPostgres, postgresToCSV, changesToJSON, parquetToParquet, parquetToCSV, manyTables,
 		manyTablesChanges, oneRowJob, largeTransaction, mySQLChanges, kafkaToKafka, clickHouseOnce, parquetToIceberg, rabbitMQBatch,
 		hostedSink, hostedSource, copyMemory, warmJobs}

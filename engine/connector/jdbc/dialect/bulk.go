@@ -24,6 +24,9 @@ type BulkTable interface {
 
 	// ForChanges returns a better way for rows whose keys differ and probably exist, however few they are, or nil.
 	ForChanges() BulkTable
+	// ForKnownKeys returns a way that upserts at once if Put would first try to insert, and otherwise nil. It is for one
+	// attempt, and may fail if a key occurs twice.
+	ForKnownKeys() BulkTable
 
 	// Required reports whether statements with parameters are no substitute, even for a single row.
 	Required() bool

@@ -15,9 +15,8 @@ type KeyComparer interface {
 
 // Discarder is a dialect in which a table can accept a row, and then drop that row or another one.
 type Discarder interface {
-	// Discards names the trigger or constraint by which a table may do so, or returns "". Rows are upserted by key, which
-	// may be empty.
-	Discards(ctx context.Context, conn *sql.Conn, path record.TablePath, key []string) (string, error)
+	// Discards names for each target the trigger or constraint by which it may do so, or "".
+	Discards(ctx context.Context, conn *sql.Conn, targets []*Target) ([]string, error)
 }
 
 // ColumnLocator is a dialect whose errors about a value may lack the column in their text.

@@ -34,6 +34,17 @@ type PipelineSession interface {
 // error of a later statement.
 var ErrPipelineFailed = errors.New("an earlier statement has failed")
 
+// RefusedPipeline is the ErrPipelineFailed of Pipelined.
+type RefusedPipeline struct {
+	Cause error // of any of the statements
+}
+
+// Error returns the text of ErrPipelineFailed.
+func (*RefusedPipeline) Error() string { return ErrPipelineFailed.Error() }
+
+// Unwrap returns ErrPipelineFailed, and not the cause.
+func (*RefusedPipeline) Unwrap() error { return ErrPipelineFailed }
+
 // Pipelines reports whether Pipelined and Batch save round trips on a connection.
 func Pipelines(conn *sql.Conn) bool { return pipelineOf(conn) != nil }
 
@@ -51,7 +62,7 @@ func Pipelined(ctx context.Context, conn *sql.Conn, d Dialect, do func(ctx conte
 		switch failed := session.EndPipeline(); {
 		case failed == nil:
 		case isRefusal(d, failed.Err):
-			err = ErrPipelineFailed
+			err = &RefusedPipeline{Cause: failed.Err}
 		default:
 			err = Failed(d, failed.Err, failed.Statement)
 		}

@@ -111,6 +111,9 @@ func (*mysqlTable) Grows() bool { return false }
 // ForChanges implements dialect.BulkTable.
 func (*mysqlTable) ForChanges() dialect.BulkTable { return nil }
 
+// ForKnownKeys implements dialect.BulkTable.
+func (*mysqlTable) ForKnownKeys() dialect.BulkTable { return nil }
+
 // mysqlRow is a row in the buffer.
 type mysqlRow struct {
 	b     *record.Batch

@@ -54,6 +54,19 @@ func (t *pgTable) ForChanges() dialect.BulkTable {
 	return t.changes
 }
 
+// ForKnownKeys implements dialect.BulkTable.
+func (t *pgTable) ForKnownKeys() dialect.BulkTable {
+	if !t.upserts || t.merges || t.straight || t.keyless {
+		return nil
+	}
+	if t.changes != nil {
+		return t.changes
+	}
+	merging := *t
+	merging.merges = true
+	return &merging
+}
+
 // arrays returns the parameters for some rows, or nothing if all are refused.
 func (c *pgCopy) arrays(rows []dialect.Piece, refuse func(b *record.Batch, row int, err error)) []any {
 	var arrays pgbinary.Arrays
@@ -129,6 +142,9 @@ func (*arrayTable) Grows() bool { return false }
 
 // ForChanges implements dialect.BulkTable.
 func (*arrayTable) ForChanges() dialect.BulkTable { return nil }
+
+// ForKnownKeys implements dialect.BulkTable.
+func (*arrayTable) ForKnownKeys() dialect.BulkTable { return nil }
 
 // Required implements dialect.BulkTable.
 func (*arrayTable) Required() bool { return false }

@@ -41,7 +41,7 @@ func (d server) DescribeAll(ctx context.Context, conn *sql.Conn, paths []record.
 	if !exists {
 		return make([]*dialect.TableInfo, len(paths)), nil
 	}
-	return d.describeAll(ctx, conn, paths)
+	return d.DescribeExpected(ctx, conn, paths)
 }
 
 // DescribeExpected implements dialect.QuickCatalog.

@@ -46,8 +46,10 @@ func (c pgConnector) Connect(ctx context.Context) (driver.Conn, error) {
 	config.Password = password
 	config.DialFunc = c.dial
 	var gate *MessageGate // of the last address that was tried
+	var input *timedReader
 	config.BuildFrontend = func(r io.Reader, w io.Writer) *pgproto3.Frontend {
-		gate = &MessageGate{in: bufio.NewReaderSize(r, pgReadSize)}
+		input = &timedReader{Reader: r}
+		gate = &MessageGate{in: bufio.NewReaderSize(input, pgReadSize)}
 		return pgproto3.NewFrontend(gate, w)
 	}
 	conn, err := pgconn.ConnectConfig(ctx, config)
@@ -62,7 +64,7 @@ func (c pgConnector) Connect(ctx context.Context) (driver.Conn, error) {
 		return nil, err
 	}
 	conn.CustomData()[gateKey] = gate
-	out := &pgConn{PgConn: conn, builtIn: map[string]bool{}}
+	out := &pgConn{PgConn: conn, input: input, builtIn: map[string]bool{}}
 	settings := c.settings
 	if c.verbatim && conn.ParameterStatus("server_encoding") == "SQL_ASCII" { // its texts are bytes of any encoding
 		settings += "; SET client_encoding = 'SQL_ASCII'"
@@ -119,6 +121,7 @@ type pgConn struct {
 	entered   bool
 	builtIn   map[string]bool // see server.findNative
 
+	input    *timedReader
 	direct   bool         // the server is PostgreSQL itself, without a pooler
 	pipeline *pipeline    // nil outside dialect.Pipelined
 	joined   *joinedQuery // see server.JoinFor; may be nil

@@ -1,6 +1,7 @@
 package sink
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -95,6 +96,9 @@ func (w *tableWriter) insertPieces(ctx context.Context, pieces []dialect.Piece) 
 	}
 	if w.bulk != nil && w.bulk.Required() {
 		table = w.bulk
+	}
+	if table != nil && w.expectsKeys {
+		table = cmp.Or(table.ForKnownKeys(), table)
 	}
 	if table != nil {
 		return w.putAll(ctx, table, pieces)

@@ -154,12 +154,19 @@ func (j *joined) moveHeld(ctx context.Context, conn *sql.Conn, task plugin.Task)
 		return err
 	}
 	moves := dialect.Moves{Dialect: d, Log: task.Log}
+	paths := make([]record.TablePath, len(held))
+	for k, i := range held {
+		paths[k] = j.tables[i].Path
+	}
+	infos, err := dialect.DescribeExpected(ctx, conn, d, paths)
+	if err != nil {
+		return err
+	}
 	var names []string
-	for _, i := range held {
-		s := j.tables[i]
-		info, err := d.Describe(ctx, conn, s.Path)
-		if err != nil || info == nil {
-			return errors.Join(fmt.Errorf("table %s not found", s.Path), err)
+	for k, i := range held {
+		s, info := j.tables[i], infos[k]
+		if info == nil {
+			return fmt.Errorf("table %s not found", s.Path)
 		}
 		s = s.withInfo(info)
 		m := dialect.Move{Index: i, From: s.holding(task.JobID).Path, To: s.Path, Info: info, Columns: s.Names(s.Stored())}

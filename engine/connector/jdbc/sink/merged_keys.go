@@ -58,31 +58,39 @@ func (s *sink) reportLooseKey(ctx context.Context, conn *sql.Conn, info *dialect
 	return nil
 }
 
-// reportDiscards reports an existing table that is defined to drop rows silently, unless its count will show the loss.
-func (s *sink) reportDiscards(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, task plugin.Task) {
-	d := s.Dialect.Abilities().Discarder
-	if d == nil || s.own != nil || (s.startsEmpty(info) && !s.block.continuous()) {
+// reportDiscards reports the existing tables that are defined to drop rows silently, unless their counts will show the loss.
+func (p *preparation) reportDiscards(ctx context.Context, sinks []*sink, infos []*dialect.TableInfo) {
+	var asked []int
+	var targets []*dialect.Target
+	for i, s := range sinks {
+		isKept := infos[i] != nil && s.own == nil && !s.modes.Recreates()
+		if isKept && (!s.startsEmpty(infos[i]) || s.block.continuous()) {
+			asked = append(asked, i)
+			targets = append(targets, &s.Target)
+		}
+	}
+	d := p.d.Abilities().Discarder
+	if d == nil || asked == nil {
 		return
 	}
-	var key []string
-	if s.Upserts() {
-		key = s.Names(s.Keys)
+	by, err := d.Discards(ctx, p.conn, targets)
+	for k, i := range asked {
+		s := sinks[i]
+		if err != nil { // a job must not fail for its report
+			p.task.Log.Info("cannot tell whether the table discards rows", "table", s.table(), "reason", err)
+			continue
+		}
+		if by[k] == "" || s.willBeCounted(ctx, p.conn, infos[i]) {
+			continue
+		}
+		p.task.Report(report.Difference{
+			Code:    report.TargetDiscards,
+			Table:   s.Input.Table(),
+			Cause:   "the table has a trigger or a conflict clause that may drop rows without an error, and its rows are not counted",
+			Remedy:  "remove the trigger or clause, or fill an empty table in a batch job, which counts the rows",
+			Example: s.table() + " has " + by[k],
+		})
 	}
-	by, err := d.Discards(ctx, conn, s.Path, key)
-	if err != nil { // a job must not fail for its report
-		task.Log.Info("cannot tell whether the table discards rows", "table", s.table(), "reason", err)
-		return
-	}
-	if by == "" || s.willBeCounted(ctx, conn, info) {
-		return
-	}
-	task.Report(report.Difference{
-		Code:    report.TargetDiscards,
-		Table:   s.Input.Table(),
-		Cause:   "the table has a trigger or a conflict clause that may drop rows without an error, and its rows are not counted",
-		Remedy:  "remove the trigger or clause, or fill an empty table in a batch job, which counts the rows",
-		Example: s.table() + " has " + by,
-	})
 }
 
 // willBeCounted reports whether a batch run fills an existing table from empty.

@@ -2,6 +2,7 @@ package sink
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"slices"
 	"strings"
@@ -24,10 +25,16 @@ func runsOnlyGeneratedSQL(opts *option.Values, input *record.Schema) bool {
 const plainAfterRefusal = 4
 
 // pipelinedTransaction is session.transaction as a pipeline if possible, and otherwise one statement at a time.
-func (s *session) pipelinedTransaction(ctx context.Context, do func(ctx context.Context) error) error {
+// again reports whether a refused pipeline is worth a second one. It may be nil.
+func (s *session) pipelinedTransaction(ctx context.Context, do func(ctx context.Context) error, again func(cause error) bool) error {
 	if s.plainCommits == 0 && dialect.Pipelines(s.conn) {
 		s.pipelined = true
 		err := s.transaction(ctx, do)
+		refused, _ := errors.AsType[*dialect.RefusedPipeline](err)
+		if refused != nil && s.long == nil && again != nil && again(refused.Cause) {
+			err = s.transaction(ctx, do)
+			s.expectsKeys = false
+		}
 		s.pipelined = false
 		if !errors.Is(err, dialect.ErrPipelineFailed) || s.long.Lost() {
 			return err
@@ -47,7 +54,44 @@ func (tx *transaction) attempt(ctx context.Context) error {
 		return tx.w.transaction(ctx, tx.writeWithoutTriggers)
 	}
 	tx.w.severalTables = len(tx.tables) > 1
-	return tx.w.pipelinedTransaction(ctx, tx.writeWithoutTriggers)
+	return tx.w.pipelinedTransaction(ctx, tx.writeWithoutTriggers, tx.pipelinesAgain)
+}
+
+// pipelinesAgain reports whether a second pipeline may succeed, and prepares the session for it.
+func (tx *transaction) pipelinesAgain(cause error) bool {
+	w := tx.w
+	if w.changes || !w.severalTables {
+		return false
+	}
+	if isOrphan(w.d, cause) { // another writer may have written the parent meanwhile
+		return w.task.Parallelism > 1 && tx.resumed == 0
+	}
+	w.expectsKeys = w.d.Duplicate(cause) && tx.guessKnownKeys()
+	return w.expectsKeys
+}
+
+// guessKnownKeys reports whether several tables may have the keys of their rows, as in a repeated copy. Finding that out would
+// take some round trips for each. A table counts only once, because that pays if it has many transactions.
+func (tx *transaction) guessKnownKeys() bool {
+	tables := 0
+	for _, t := range tx.tables {
+		if !t.keysGuessed && t.bulk != nil && t.bulk.ForKnownKeys() != nil {
+			t.keysGuessed = true
+			tables++
+		}
+	}
+	return tables > 1
+}
+
+// pipelinesAfterHolding limits the pipelines that one transaction may waste if many of its tables have orphans.
+const pipelinesAfterHolding = 8
+
+// resumePipelines follows writer.hold: rows that are held are not refused again.
+func (tx *transaction) resumePipelines(t *tableWriter) {
+	if t.held && tx.resumed < pipelinesAfterHolding {
+		tx.resumed++
+		tx.w.plainCommits = 0
+	}
 }
 
 func (tx *transaction) mayPipeline() bool {
@@ -106,7 +150,21 @@ func (p *preparation) prepareApart(ctx context.Context, sinks []*sink) error {
 		}
 	}
 	firstMissing := slices.Index(infos, nil) // it checks the ledger, and creates what all tables need
+	var unchanged []*sink
+	for i, info := range infos {
+		if info != nil && sinks[i].onlyChecks() {
+			unchanged = append(unchanged, sinks[i])
+		}
+	}
+	if unchanged != nil {
+		if err := p.prepareDespiteRaces(ctx, unchanged...); err != nil {
+			return err
+		}
+	}
 	for i, s := range sinks {
+		if slices.Contains(unchanged, s) {
+			continue
+		}
 		if infos != nil && infos[i] == nil && i > firstMissing {
 			err := p.createMissing(ctx, s)
 			if err == nil {
@@ -116,15 +174,63 @@ func (p *preparation) prepareApart(ctx context.Context, sinks []*sink) error {
 				return s.notPrepared(err)
 			}
 		}
-		err := dialect.RetryRaces(ctx, func() (bool, error) { // another sink may create the table at the same time
-			err := p.prepare(ctx, []*sink{s})
-			return err != nil && p.d.Classify(err) == dialect.Raced, err
-		})
-		if err != nil {
+		if err := p.prepareDespiteRaces(ctx, s); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// prepareDespiteRaces repeats prepare if another sink creates a table at the same time.
+func (p *preparation) prepareDespiteRaces(ctx context.Context, sinks ...*sink) error {
+	return dialect.RetryRaces(ctx, func() (bool, error) {
+		err := p.prepare(ctx, sinks)
+		return err != nil && p.d.Classify(err) == dialect.Raced, err
+	})
+}
+
+// onlyChecks reports whether save modes that repeat harmlessly can neither alter nor empty an existing table.
+func (s *sink) onlyChecks() bool {
+	return !s.evolves && s.sharing <= 1 && (s.modes.DataStep() == savemode.KeepRows || s.Overwrites())
+}
+
+// probeRows saves requireKey a round trip for each table. A table whose query is refused is left to it.
+func (p *preparation) probeRows(ctx context.Context, sinks []*sink, infos []*dialect.TableInfo) error {
+	p.hasRows = map[string]bool{}
+	var tables, queries []string
+	for i, s := range sinks {
+		// Two jobs that read a table before they alter it could deadlock.
+		if infos[i] != nil && s.modes.DataStep() == savemode.RequireKey && !s.modes.Recreates() && !s.evolves {
+			tables = append(tables, s.Input.Table())
+			queries = append(queries, s.anyRow())
+		}
+	}
+	if len(queries) < 2 {
+		return nil
+	}
+	if !p.pipelines {
+		results, err := dialect.Prefetch(ctx, p.conn, p.d, queries)
+		for i, rows := range results {
+			p.hasRows[tables[i]] = len(rows) > 0
+		}
+		return err
+	}
+	return dialect.Pipelined(ctx, p.conn, p.d, func(ctx context.Context) (err error) {
+		results := make([]sql.Result, len(queries))
+		for i, query := range queries {
+			if results[i], err = p.conn.ExecContext(ctx, query); err != nil {
+				return dialect.Failed(p.d, err, query)
+			}
+		}
+		for i, result := range results {
+			rows, err := result.RowsAffected()
+			if err != nil {
+				return err
+			}
+			p.hasRows[tables[i]] = rows > 0
+		}
+		return nil
+	})
 }
 
 // createMissing prepares a table in one round trip. It changes nothing if the table has appeared meanwhile.

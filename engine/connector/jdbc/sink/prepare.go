@@ -29,6 +29,8 @@ type preparation struct {
 
 	pipelines  bool // new tables are created in a pipeline
 	usedLedger bool // the save modes of a table have a row in the ledger
+
+	hasRows map[string]bool // by input table, see probeRows
 }
 
 // PrepareTables implements plugin.JoinedPreparer. With a ledger, the save modes take effect once per run, no matter how often it is
@@ -151,6 +153,10 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 	if err := p.dropOutgrown(ctx, sinks, infos); err != nil {
 		return err
 	}
+	if err := p.probeRows(ctx, sinks, infos); err != nil {
+		return err
+	}
+	p.reportDiscards(ctx, sinks, infos)
 	someExist := slices.ContainsFunc(infos, func(info *dialect.TableInfo) bool { return info != nil })
 	if !p.pipelines || someExist {
 		return p.prepareEach(ctx, sinks, infos)
@@ -216,8 +222,12 @@ func (p *preparation) inspect(
 		return nil, err
 	}
 	if stale {
+		wasMissing := info == nil
 		if info, err = p.d.Describe(ctx, p.conn, s.Path); err != nil {
 			return nil, err
+		}
+		if wasMissing {
+			p.reportDiscards(ctx, []*sink{s}, []*dialect.TableInfo{info})
 		}
 	}
 	if s.dry {
@@ -262,7 +272,6 @@ func (p *preparation) inspect(
 		s.ReportStoredTypes(info, p.task.Report)
 	}
 	s.reportLocalForms(info, p.task.Report)
-	s.reportDiscards(ctx, p.conn, info, p.task)
 	return info, s.reportLooseKey(ctx, p.conn, info, p.task.Report)
 }
 
@@ -291,10 +300,13 @@ func (p *preparation) lockAndDescribe(ctx context.Context, sinks []*sink) ([]*di
 		}
 	}
 	slices.Sort(locks)
+	if len(locks) > 1 && !p.pipelines {
+		locks = []string{strings.Join(locks, "; ")}
+	}
 	var infos []*dialect.TableInfo
 	err := p.pipelined(ctx, func(ctx context.Context) (err error) {
-		if len(locks) > 0 && !p.task.DryRun { // in one order, so that two jobs do not deadlock
-			if err := dialect.ExecAll(ctx, p.conn, p.d, strings.Join(locks, "; ")); err != nil {
+		if !p.task.DryRun { // in one order, so that two jobs do not deadlock
+			if err := dialect.ExecAll(ctx, p.conn, p.d, locks...); err != nil {
 				return err
 			}
 		}
@@ -336,9 +348,9 @@ func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.Ta
 		return err
 	}
 	if p.ledger == nil || s.stages() || (fenced && s.repeatsHarmlessly()) {
-		return s.applySaveModes(ctx, p.conn, info)
+		return s.applySaveModes(ctx, p.conn, info, p.hasRows)
 	}
 	p.usedLedger = true
 	name := s.Input.Table() + p.task.Revision // a changed job may give the table another target
-	return p.ledger.ApplySaveModesOnce(ctx, p.conn, name, func() error { return s.applySaveModes(ctx, p.conn, info) })
+	return p.ledger.ApplySaveModesOnce(ctx, p.conn, name, func() error { return s.applySaveModes(ctx, p.conn, info, p.hasRows) })
 }

@@ -33,7 +33,7 @@ func (w resumer) NewRows() int64 { return w.positions.NewRows() }
 func (w *writer) resumeTransaction(ctx context.Context, do func(context.Context, *sql.Conn) error) error {
 	err := w.revive(ctx)
 	if err == nil {
-		err = w.pipelinedTransaction(ctx, func(ctx context.Context) error { return do(ctx, w.conn) })
+		err = w.pipelinedTransaction(ctx, func(ctx context.Context) error { return do(ctx, w.conn) }, nil)
 	}
 	if err != nil {
 		w.failed = true

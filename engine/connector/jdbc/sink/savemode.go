@@ -13,8 +13,9 @@ import (
 	"seikan/engine/plugin/savemode"
 )
 
-// applySaveModes carries out the plan for a table. info is nil if the table does not exist.
-func (s *sink) applySaveModes(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo) error {
+// applySaveModes carries out the plan for a table. info is nil if the table does not exist. probed may have the answer of hasRows,
+// by input table.
+func (s *sink) applySaveModes(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, probed map[string]bool) error {
 	if s.own != nil { // the job names no table, so only custom_sql applies
 		return s.execute(ctx, conn, s.customSQL)
 	}
@@ -47,7 +48,7 @@ func (s *sink) applySaveModes(ctx context.Context, conn *sql.Conn, info *dialect
 		return s.requireEmpty(ctx, conn)
 	case savemode.RequireKey:
 		if keepsTable { // saves a query for each table of a first copy
-			return s.requireKey(ctx, conn)
+			return s.requireKey(ctx, conn, probed)
 		}
 	}
 	return nil
@@ -101,8 +102,12 @@ func (s *sink) requireEmpty(ctx context.Context, conn *sql.Conn) error {
 
 // requireKey fails if the table has rows that new ones could not replace. If an unfinished copy has created the table,
 // requireKey deletes those rows instead.
-func (s *sink) requireKey(ctx context.Context, conn *sql.Conn) error {
-	if found, err := s.hasRows(ctx, conn); !found {
+func (s *sink) requireKey(ctx context.Context, conn *sql.Conn, probed map[string]bool) (err error) {
+	found, known := probed[s.Input.Table()]
+	if !known || (found && !s.Overwrites()) { // the rows may have gone with those of another table
+		found, err = s.hasRows(ctx, conn)
+	}
+	if !found {
 		return err
 	}
 	isEmptied := s.block.mirror && s.Prunable() != "" // by the source, before it copies a table without a key
@@ -142,10 +147,13 @@ func (s *sink) warnOfExistingRows() {
 	s.Log.Warn(oldRowsStay, "first", s.table())
 }
 
+// anyRow returns a query that has one row unless the table is empty.
+func (s *sink) anyRow() string { return s.Dialect.First("SELECT 1 FROM "+s.Dialect.Table(s.Path), 1) }
+
 // hasRows reports whether the table has a row. It returns false with an error.
 func (s *sink) hasRows(ctx context.Context, conn *sql.Conn) (bool, error) {
 	var one int
-	statement := s.Dialect.First("SELECT 1 FROM "+s.Dialect.Table(s.Path), 1)
+	statement := s.anyRow()
 	err := conn.QueryRowContext(ctx, statement).Scan(&one)
 	if errors.Is(err, sql.ErrNoRows) {
 		return false, nil

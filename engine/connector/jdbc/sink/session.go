@@ -33,6 +33,7 @@ type session struct {
 	commitTime    time.Duration // of the last COMMIT if it ended a pipeline, or 0
 	pipelined     bool          // the running transaction is a pipeline, see pipeline.go
 	severalTables bool          // that pipeline writes more than one table
+	expectsKeys   bool          // that pipeline upserts at once, see guessKnownKeys
 	plainCommits  int           // how many commits are still made without a pipeline
 
 	rollbackCtx context.Context // for rollbacks

@@ -158,7 +158,7 @@ func (v *survey) probeRows(ctx context.Context, tables []int) error {
 		v.probed[i] = true
 		if infos[k] != nil {
 			existing = append(existing, i)
-			queries = append(queries, d.First("SELECT 1 FROM "+d.Table(paths[k]), 1))
+			queries = append(queries, v.sinks[i].anyRow())
 		}
 	}
 	answered := func(k int, rows dialect.TextRows) { v.Tables[existing[k]].HasRows = len(rows) > 0 }

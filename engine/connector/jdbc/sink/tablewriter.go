@@ -43,6 +43,7 @@ type tableWriter struct {
 	holder *tableWriter // writes the held rows of change data capture, see heldrows_changes.go; or nil
 
 	mayDeferKey        bool  // see deferred_key.go
+	keysGuessed        bool  // see guessKnownKeys
 	loggedDisplacement bool  // see displace
 	uncommitted        int64 // rows in the finished steps of session.long
 

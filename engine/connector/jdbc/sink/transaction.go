@@ -27,6 +27,8 @@ type transaction struct {
 	savepointPerUnit bool
 	// checksAtOnce finds the rows that a deferred constraint has refused at COMMIT.
 	checksAtOnce bool
+
+	resumed int // see resumePipelines
 }
 
 // commit writes the rows of the waiting tables, or of the only unit that is given, in one transaction. It repeats a
@@ -111,6 +113,7 @@ func (tx *transaction) adopt(ctx context.Context, change *strategyChange) error 
 	w, t := tx.w, change.table
 	switch change.next {
 	case holdRows:
+		defer tx.resumePipelines(t)
 		return w.hold(ctx, t, true)
 	case reloadForeignKeys:
 		t.strategies.add(reloadForeignKeys)

@@ -16,7 +16,22 @@ import (
 var ignoringTrigger = lazyregexp.New(`(?is)\bBEFORE\s+INSERT\b.*\bRAISE\s*\(\s*IGNORE\b`)
 
 // Discards implements dialect.Discarder.
-func (d files) Discards(ctx context.Context, conn *sql.Conn, path record.TablePath, key []string) (found string, err error) {
+func (d files) Discards(ctx context.Context, conn *sql.Conn, targets []*dialect.Target) (found []string, err error) {
+	found = make([]string, len(targets))
+	for i, s := range targets {
+		var key []string
+		if s.Upserts() {
+			key = s.Names(s.Keys)
+		}
+		if found[i], err = d.discardedBy(ctx, conn, s.Path, key); err != nil {
+			return nil, err
+		}
+	}
+	return found, nil
+}
+
+// discardedBy is Discards for one table. Rows are upserted by key, which may be empty.
+func (d files) discardedBy(ctx context.Context, conn *sql.Conn, path record.TablePath, key []string) (found string, err error) {
 	const list = "SELECT type, name, sql FROM sqlite_schema WHERE tbl_name = ? COLLATE NOCASE AND type IN ('table', 'trigger')"
 	err = dialect.Texts(ctx, conn, d, list, []any{path.Table}, func(row []string) {
 		if row[0] == "table" {
