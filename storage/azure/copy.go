@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/blob"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/blockblob"
 
 	"seikan/engine/foundation/clock"
 	"seikan/storage"
@@ -47,6 +48,7 @@ func (u uploader) copy(ctx context.Context, from string, to transfer.Target) err
 		return err
 	}
 	to.Writer = fmt.Sprintf("%x", sha256.Sum256([]byte(from+string(*source.ETag))))
+	placeholder := transfer.Target{Key: to.Key, Writer: to.Writer + "-empty"}
 	for started := 0; ; {
 		target, err := u.s.properties(ctx, to.Key)
 		isCopy := metadataValue(target.Metadata, writerKey) == to.Writer
@@ -59,10 +61,13 @@ func (u uploader) copy(ctx context.Context, from string, to transfer.Target) err
 		case isCopy && started > 0:
 			failure := fmt.Errorf("the copy of %s did not finish: %s", from, valueOf(target.CopyStatusDescription))
 			return errors.Join(failure, u.s.deleteBlob(ctx, to.Key, ifUnchanged(target.ETag)))
-		case to.Create && target.ETag != nil && !isCopy:
+		case to.Create && target.ETag != nil && !isCopy && metadataValue(target.Metadata, writerKey) != placeholder.Writer:
 			return storage.ErrExist
 		case started == maxCopyStarts:
 			return errors.New("another writer keeps changing the blob")
+		case started > 0 && target.ETag == nil:
+			started++
+			err = u.discardBlocks(ctx, placeholder)
 		default:
 			started++
 			var finished bool
@@ -87,4 +92,14 @@ func (u uploader) startCopy(ctx context.Context, from string, to transfer.Target
 		return false, storage.ErrNotExist
 	}
 	return valueOf(response.CopyStatus) == blob.CopyStatusTypeSuccess, err
+}
+
+// discardBlocks replaces uncommitted blocks by an empty blob. Azurite refuses a copy to a free key that has such blocks.
+func (u uploader) discardBlocks(ctx context.Context, t transfer.Target) error {
+	options := blockblob.CommitBlockListOptions{Metadata: metadataFor(t), AccessConditions: ifMissing()}
+	_, err := u.s.container.NewBlockBlobClient(t.Key).CommitBlockList(ctx, nil, &options)
+	if u.IsTaken(err) {
+		return nil
+	}
+	return err
 }

@@ -37,7 +37,8 @@ var Keys = []storage.Key{
 	{Name: keySecret, Doc: "The secret of the access key.", Sensitive: true, Aliases: []string{"fs.s3n.awsSecretAccessKey", "fs.s3n.secret.key"}},
 	{Name: keyToken, Doc: "The session token of temporary keys.", Sensitive: true},
 	{Name: keyEndpoint, Doc: "Host or address of the store. Default: Amazon's endpoint for the region.", Example: "http://minio.example.com:9000", Aliases: []string{"fs.s3n.endpoint"}},
-	{Name: keyRegion, Doc: "The region. Default: the one in the endpoint's name, then `AWS_REGION`, then us-east-1."},
+	{Name: keyRegion, Doc: "The region. Default: the one in the endpoint's name, then `AWS_REGION`, then us-east-1. " +
+		"Without an endpoint, that of the profile comes before us-east-1."},
 	{Name: keyPathStyle, Doc: "Put the bucket in the path, as most stores except Amazon's need it. Default: true if the endpoint is an IP address or `localhost`."},
 	{Name: keyProvider, Doc: "Class names of Hadoop or AWS, tried in order: the Simple, Temporary, EnvironmentVariable, " +
 		"Instance profile (IAM), Container, Profile, WebIdentityToken and Anonymous providers. Or `AssumedRoleCredentialProvider` alone."},

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/blobs"
+	"seikan/engine/plugin/endpoint"
 	"seikan/storage/azure"
 )
 
@@ -40,6 +41,11 @@ func TestAzureMovesALargeFileOnceWithoutADownload(t *testing.T) {
 	dir := folder(t, sys)
 	from, to := dir+"/staged", dir+"/final"
 	if _, err := store.Put(ctx, key(from), bytes.NewReader(make([]byte, firstPart+1))); err != nil {
+		t.Fatal(err)
+	}
+	foreignBlock := endpoint.Request{Method: http.MethodPut, Body: []byte("x"),
+		URL: proxy.Endpoint + "/" + proxy.Container + "/" + key(to) + "?comp=block&blockid=YWJj"}
+	if _, err := foreignBlock.Send(ctx, http.DefaultClient); err != nil {
 		t.Fatal(err)
 	}
 
