@@ -115,7 +115,10 @@ func loginOf(c Config) (login, error) {
 	}
 	if found.hasSecret() {
 		l.name += " from the environment"
-		l.remedy = "correct or renew AZURE_STORAGE_KEY, AZURE_STORAGE_SAS_TOKEN or AZURE_CLIENT_SECRET"
+		l.remedy = "correct or renew AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN"
+	}
+	if found.secret != "" {
+		l.remedy = "check AZURE_TENANT_ID, AZURE_CLIENT_ID and AZURE_CLIENT_SECRET"
 	}
 	return l, nil
 }

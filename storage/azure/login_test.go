@@ -160,7 +160,7 @@ func TestTheAzureCLIComesLastAndNeverOnANode(t *testing.T) {
 		keys     []string
 		want     string
 	}{
-		{"a machine with an identity", []int{500}, false, nil, managedName + " " + blobs.Client},
+		{"a machine with an identity", []int{0, 500}, false, nil, managedName + " " + blobs.Client},
 		{"a machine without one", []int{400}, false, nil, cli},
 		{"a job that names its login", []int{400}, false, []string{KeyIdentity, Managed}, managedName},
 		{"a node", []int{400}, true, nil, managedName},

@@ -10,14 +10,12 @@ import (
 	"os"
 	"os/exec"
 	"strings"
-	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/cloud"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 
-	"seikan/engine/foundation/retry"
 	"seikan/storage/bearer"
 	"seikan/storage/transfer"
 )
@@ -68,8 +66,7 @@ func (c credentials) entraCredential(options azcore.ClientOptions) (azcore.Token
 // clouds answer 404 for ever, so a first login waits only briefly for that status.
 func (c credentials) askMetadata(ctx context.Context) (token bearer.Token, err error) {
 	isNotFound := func(err error) bool { return transfer.StatusOf(err) == http.StatusNotFound }
-	briefly := retry.Policy{First: 200 * time.Millisecond, Max: time.Second, Within: 3 * time.Second, Retryable: isNotFound}
-	err = briefly.Do(ctx, func() (err error) {
+	err = bearer.Briefly(isNotFound).Do(ctx, func() (err error) {
 		token, err = c.managedToken(ctx)
 		return err
 	})
@@ -136,7 +133,7 @@ func (c credentials) askCLI(ctx context.Context) (bearer.Token, error) {
 	}
 	token, err := credential.GetToken(ctx, policy.TokenRequestOptions{Scopes: []string{scope}})
 	if err != nil {
-		return bearer.Token{}, new(bearer.Transport).Explain(err)
+		return bearer.Token{}, fmt.Errorf("az account get-access-token: %w", new(bearer.Transport).Explain(err))
 	}
 	return bearer.Token{Value: token.Token, Expires: token.ExpiresOn, Identity: "Azure user of az login"}, nil
 }

@@ -112,6 +112,9 @@ func (s *Source) current() (string, error) {
 	}
 	s.mu.Unlock()
 	token, err := s.login(ctx)
+	if err != nil && ctx.Err() != nil { // each further request would wait as long
+		err = retry.After(err, loginTimeout)
+	}
 	s.mu.Lock()
 	s.record(token, err)
 	return s.token.Value, s.failure

@@ -10,9 +10,11 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"syscall"
 	"time"
 
 	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/foundation/retry"
 	"seikan/storage/transfer"
 )
 
@@ -47,7 +49,11 @@ func (t *Transport) Client() *http.Client {
 
 // RoundTrip implements http.RoundTripper.
 func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
-	response, err := t.exchange(r)
+	var response *http.Response
+	err := Briefly(t.wasDropped).Do(r.Context(), func() (err error) {
+		response, err = t.exchange(r)
+		return err
+	})
 	switch {
 	case err != nil && t.Metadata:
 		t.failure = fmt.Errorf("%w: %w", ErrNoMetadata, err)
@@ -60,6 +66,16 @@ func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 		t.failure = nil
 	}
 	return response, err
+}
+
+// Briefly returns the policy for an error that is a fault of the metadata service in a cloud, but lasts for ever outside.
+func Briefly(retryable func(error) bool) retry.Policy {
+	return retry.Policy{First: 200 * time.Millisecond, Max: time.Second, Within: 2 * time.Second, Retryable: retryable}
+}
+
+// wasDropped reports whether a metadata service, or a firewall in its place, has closed the connection.
+func (t *Transport) wasDropped(err error) bool {
+	return t.Metadata && (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET))
 }
 
 func (t *Transport) exchange(r *http.Request) (*http.Response, error) {

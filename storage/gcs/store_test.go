@@ -76,7 +76,7 @@ func TestLoginsOutlastABusyTokenService(t *testing.T) {
 	g := blobs.SharedGoogle(t)
 	blobs.Isolate(t, g.Tokens.URL)
 	for _, file := range []string{"", g.Tokens.KeyFile(t)} {
-		g.Tokens.Fail(429, 503)
+		g.Tokens.Fail(0, 429, 503)
 		_, err := connect(t, keyless(g), KeyFile, file).Put(t.Context(), "a", strings.NewReader("a"))
 		must(t, err)
 	}

@@ -28,7 +28,7 @@ func (s *Store) Scan(ctx context.Context, in transfer.Scan, do func([]transfer.E
 	}
 	for {
 		rctx, cancel := context.WithTimeout(ctx, transfer.RequestTimeout)
-		out, err := send(rctx, s, s.client.ListObjectsV2, request)
+		out, err := s.listPage(rctx, request)
 		cancel()
 		if err != nil {
 			return s.fail(ctx, "list", in.Prefix, err)
@@ -52,4 +52,12 @@ func (s *Store) Scan(ctx context.Context, in transfer.Scan, do func([]transfer.E
 			return s.fail(ctx, "list", in.Prefix, transfer.ErrTruncated)
 		}
 	}
+}
+
+func (s *Store) listPage(ctx context.Context, request *sdk.ListObjectsV2Request) (*sdk.ListObjectsV2Result, error) {
+	out, err := send(ctx, s, s.client.ListObjectsV2, request)
+	if err == nil && out.Name == nil && !out.IsTruncated && len(out.Contents)+len(out.CommonPrefixes) == 0 {
+		return nil, errForeign // the SDK reads a web page as an empty listing
+	}
+	return out, err
 }

@@ -108,7 +108,7 @@ func (s *Store) List(ctx context.Context, prefix, after string, limit int) (stor
 		if start != "" {
 			in.StartAfter = sdk.Ptr(s.bucket.Root + start)
 		}
-		out, err := send(rctx, s, s.client.ListObjectsV2, in)
+		out, err := s.listPage(rctx, in)
 		if err != nil {
 			return storage.Page{}, s.fail(ctx, "list", prefix, err)
 		}

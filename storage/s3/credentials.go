@@ -58,5 +58,5 @@ func (c correcting) IsErrorRetryable(err error) bool {
 	if mayBeStale && c.identity != nil && c.identity.Expire() {
 		return true
 	}
-	return !transfer.IsTransient(markTransient(err)) && c.Retryer.IsErrorRetryable(err)
+	return transfer.Unreachable(err) == "" && !transfer.IsTransient(markTransient(err)) && c.Retryer.IsErrorRetryable(err)
 }

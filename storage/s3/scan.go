@@ -69,6 +69,9 @@ func (s *Store) listPage(ctx context.Context, request awss3.ListObjectsV2Input) 
 		}
 		out, err = s.client.ListObjectsV2(ctx, &request)
 	}
+	if err == nil && out.Name == nil && out.IsTruncated == nil && len(out.Contents)+len(out.CommonPrefixes) == 0 {
+		return nil, errForeign // the SDK reads a web page as an empty listing
+	}
 	if err != nil || out.EncodingType != types.EncodingTypeUrl {
 		return out, err
 	}

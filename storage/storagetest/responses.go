@@ -81,6 +81,10 @@ func EndsUpload(r *http.Request) bool {
 // store must return an error, not wrong or truncated data. open returns a store that uses the
 // server at this address.
 func WrongResponses(t *testing.T, open func(t *testing.T, server string) storage.Store) {
+	page, _ := OtherServers(t)
+	if listed, err := open(t, page).List(t.Context(), "", "", 10); err == nil {
+		t.Errorf("a web page is read as the listing %v", listed)
+	}
 	for name, c := range map[string]struct {
 		offset, length int64
 		answer         func(w http.ResponseWriter)

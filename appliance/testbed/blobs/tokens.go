@@ -55,7 +55,7 @@ func NewTokens(t testing.TB) *Tokens {
 	return s
 }
 
-// Fail makes the services answer the next requests, at most 16, with these statuses.
+// Fail makes the services answer the next requests, at most 16, with these statuses. 0 drops the connection.
 func (s *Tokens) Fail(statuses ...int) {
 	for _, status := range statuses {
 		s.failures <- status
@@ -142,6 +142,9 @@ func (s *Tokens) serve(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "application/json")
 	select {
 	case status := <-s.failures:
+		if status == 0 {
+			panic(http.ErrAbortHandler)
+		}
 		w.WriteHeader(status)
 		return
 	default:
