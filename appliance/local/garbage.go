@@ -12,9 +12,11 @@ import (
 const (
 	// garbageBytes is the most garbage between two runs of the collector, while that is at least half of the data in use.
 	garbageBytes = 48 << 20
-	// Above smallHeap, a streaming job gets only the room that keeps the collector cheap: for the garbage of one collectionInterval,
-	// and for one and a half times the memory that the collector must scan.
-	smallHeap          = 88 << 20
+	// Above a small heap, which includes the ballast, a job gets only the room that keeps the collector cheap: for the garbage of one
+	// collectionInterval, and for one and a half times the memory that the collector must scan.
+	smallStreamingHeap = 88 << 20
+	smallBatchHeap     = 64 << 20
+	leastRoom          = 16 << 20
 	collectionInterval = 100 * time.Millisecond
 )
 
@@ -22,8 +24,12 @@ const (
 // use. That data is mostly columns without pointers, so collecting more often costs little.
 func limitGarbage(streaming bool) {
 	limiting.Do(func() {
+		smallHeap := uint64(smallBatchHeap)
+		if streaming {
+			smallHeap = smallStreamingHeap
+		}
 		if os.Getenv("GOGC") == "" {
-			adjustCollector(collection{streaming: streaming, percent: 100, at: time.Now()})
+			adjustCollector(collection{smallHeap: smallHeap, percent: 100, at: time.Now()})
 		}
 	})
 }
@@ -32,7 +38,7 @@ var limiting sync.Once
 
 // collection is the state after a run of the collector.
 type collection struct {
-	streaming bool
+	smallHeap uint64
 	percent   int // GOGC
 	at        time.Time
 	allocated uint64 // bytes since the start of the process
@@ -42,14 +48,11 @@ type collection struct {
 func adjustCollector(last collection) {
 	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/total:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
 	metrics.Read(samples)
-	next := collection{streaming: last.streaming, at: time.Now(), allocated: samples[2].Value.Uint64()}
+	next := collection{smallHeap: last.smallHeap, at: time.Now(), allocated: samples[2].Value.Uint64()}
 	intervals := float64(max(next.at.Sub(last.at), time.Millisecond)) / float64(collectionInterval)
 	perInterval := uint64(float64(next.allocated-last.allocated) / intervals)
 	live := samples[0].Value.Uint64()
-	next.percent = gcPercent(live)
-	if next.streaming {
-		next.percent = streamingPercent(live, samples[1].Value.Uint64(), perInterval)
-	}
+	next.percent = cheapPercent(next.smallHeap, live, samples[1].Value.Uint64(), perInterval)
 	if next.percent != last.percent {
 		debug.SetGCPercent(next.percent)
 	}
@@ -61,8 +64,9 @@ func gcPercent(live uint64) int {
 	return int(min(max(10*garbageBytes/max(live, 1), 5), 10)) * 10
 }
 
-// streamingPercent is gcPercent for a streaming job. scanned bytes have pointers, and perInterval are allocated in a collectionInterval.
-func streamingPercent(live, scanned, perInterval uint64) int {
-	room := max(smallHeap-min(live, smallHeap), scanned*3/2, perInterval)
-	return min(int(max(10*room/max(live, 1), 1))*10, gcPercent(live))
+// cheapPercent lowers gcPercent while collecting stays cheap. scanned bytes have pointers, and
+// perInterval are allocated in a collectionInterval.
+func cheapPercent(smallHeap, live, scanned, perInterval uint64) int {
+	room := max(smallHeap-min(live, smallHeap), scanned*3/2, perInterval, leastRoom)
+	return min(int(max(20*room/max(live, 1), 2))*5, gcPercent(live))
 }

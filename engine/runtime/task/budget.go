@@ -18,8 +18,9 @@ import (
 // each waits only for those after it, so there is no deadlock. A batch larger than a share counts as all of it.
 type Budget struct {
 	shares
-	queues  *semaphore.Weighted
-	readers *semaphore.Weighted
+	fitsQueues bool // the job has not chosen a size, see queue.fitTo
+	queues     *semaphore.Weighted
+	readers    *semaphore.Weighted
 
 	queued   atomic.Int64
 	reserved atomic.Int64 // by readers
@@ -52,7 +53,11 @@ func queuesOnly(size int64) shares {
 }
 
 // JobBudget returns the budget of a job in this process.
-func JobBudget(env plan.Env) *Budget { return newBudget(sharesOf(env, platform.MemoryLimit())) }
+func JobBudget(env plan.Env) *Budget {
+	b := newBudget(sharesOf(env, platform.MemoryLimit()))
+	b.fitsQueues = env.MemoryScope == plan.QueuesAndNodeShare
+	return b
+}
 
 // NewBudget returns a budget that limits only queues, to size bytes.
 func NewBudget(size int64) *Budget { return newBudget(queuesOnly(size)) }
@@ -117,6 +122,9 @@ func (r *sinkRunner) measure(g *groupWriter) {
 	g.heldBytes += growth
 	r.heldBytes += growth
 	r.queue.budget.buffered.Add(growth)
+	if r.queue.budget.fitsQueues {
+		r.queue.fitTo(r.heldBytes)
+	}
 }
 
 // keepShare lets the writers spill if g has taken them beyond their share. The batch that g was given is still in the queue's

@@ -231,3 +231,29 @@ func TestTheQueueIsShortDuringALargeTransaction(t *testing.T) {
 		}
 	})
 }
+
+func TestTheQueueHoldsWhatKeepsItsWriterBusy(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const share = 16 << 20
+		size := 1<<20 - record.Event{Batch: &record.Batch{}}.Bytes()
+		for _, c := range []struct {
+			held, want int64
+			fromLog    bool
+		}{{0, leastDepth, false}, {20 << 20, 10 << 20, false}, {1 << 30, share, false}, {0, share, true}} {
+			q := newQueue(NewBudget(share))
+			q.fitTo(c.held)
+			ctx, stop := context.WithCancel(t.Context())
+			go func() {
+				for q.push(ctx, record.Event{Batch: &record.Batch{Bytes: size, FromLog: c.fromLog}}) == nil {
+				}
+			}()
+			synctest.Wait()
+			q.done(<-q.items) // the reader must replace it
+			synctest.Wait()
+			if got := q.budget.Used(); got != c.want {
+				t.Errorf("%+v: the queue takes %d bytes", c, got)
+			}
+			stop()
+		}
+	})
+}

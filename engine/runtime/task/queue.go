@@ -19,6 +19,9 @@ type queue struct {
 	reader  *readMeter // measures how long a push waits; may be nil
 	sink    int        // which one, for reader
 
+	depth  atomic.Int64  // the bytes that keep the writer busy, or 0 if unknown; see fitTo
+	shrunk chan struct{} // wakes a push that waits for depth
+
 	transaction atomic.Int64 // bytes that have been pushed of an unfinished transaction of the source
 }
 
@@ -36,7 +39,40 @@ const queueLength = 64
 // QueueRows is the most rows in the queue before a sink's writer, with the batch that is being written.
 const QueueRows = (queueLength + 1) * plugin.BatchRows
 
-func newQueue(b *Budget) *queue { return &queue{items: make(chan item, queueLength), budget: b} }
+func newQueue(b *Budget) *queue {
+	return &queue{items: make(chan item, queueLength), budget: b, shrunk: make(chan struct{}, 1)}
+}
+
+// leastDepth has room for the batch that is being written, and for two more.
+const leastDepth = 3 * plugin.BatchBytes
+
+// fitTo sizes the queue for a writer that collects held bytes before it writes them. A reader that fills the queue is the faster
+// side, so it supplies the second half of those bytes without much delay, and a longer queue would only take memory.
+func (q *queue) fitTo(held int64) { q.depth.Store(max(q.depth.Load(), held/2, leastDepth)) }
+
+// isDeep reports whether the queue has enough to keep the writer busy.
+func (q *queue) isDeep() bool {
+	depth := q.depth.Load()
+	return depth > 0 && q.bytes.Load() >= depth
+}
+
+// admit waits until the queue needs an item and the budget has room for it. Changes come in bursts, and may use the whole budget.
+func (q *queue) admit(ctx context.Context, i item) error {
+	isNeeded := func() bool { return i.Batch.FromLog || !q.isDeep() }
+	if isNeeded() && q.budget.queues.TryAcquire(i.weight) {
+		return nil
+	}
+	return q.waiting(func() error {
+		for !isNeeded() {
+			select {
+			case <-q.shrunk:
+			case <-ctx.Done():
+				return ctx.Err()
+			}
+		}
+		return q.budget.queues.Acquire(ctx, i.weight)
+	})
+}
 
 // push takes over the batch's reference, even when it fails.
 func (q *queue) push(ctx context.Context, e record.Event) error {
@@ -46,12 +82,9 @@ func (q *queue) push(ctx context.Context, e record.Event) error {
 		q.backlog.enqueue(e.Batch, q.reader.last, q.reader.now())
 	}
 	if i.bytes > 0 {
-		if !q.budget.queues.TryAcquire(i.weight) {
-			err := q.waiting(func() error { return q.budget.queues.Acquire(ctx, i.weight) })
-			if err != nil {
-				releaseBatch(e)
-				return err
-			}
+		if err := q.admit(ctx, i); err != nil {
+			releaseBatch(e)
+			return err
 		}
 		q.add(i.bytes, int64(e.Batch.Rows()))
 	}
@@ -118,12 +151,15 @@ func (q *queue) add(bytes, rows int64) {
 }
 
 // size returns how many bytes the queue has and may have: what the job's other queues leave of the budget, and no more than
-// queueLength batches of the present size.
+// its depth or queueLength batches of the present size.
 func (q *queue) size() (bytes, limit int64) {
 	bytes = q.bytes.Load()
 	limit = bytes + max(0, q.budget.forQueues-q.budget.queued.Load())
 	if n := int64(len(q.items)); n > 0 && bytes > 0 {
 		limit = min(limit, bytes*queueLength/n)
+	}
+	if depth := q.depth.Load(); depth > 0 {
+		limit = min(limit, max(depth, bytes))
 	}
 	return bytes, max(limit, 1)
 }
@@ -154,6 +190,10 @@ func (q *queue) done(i item) {
 	if i.bytes > 0 {
 		q.budget.queues.Release(i.weight)
 		q.add(-i.bytes, -int64(i.Batch.Rows()))
+		select {
+		case q.shrunk <- struct{}{}:
+		default:
+		}
 	}
 	releaseBatch(i.Event)
 }

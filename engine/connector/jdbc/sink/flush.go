@@ -24,6 +24,7 @@ func (w *writer) flush(ctx context.Context) error {
 	}
 	w.pace = w.pace.after(began, time.Now(), grows || w.commitsSlowly())
 	w.positions.Committed()
+	w.measureDistance(ctx)
 	err = w.closeUnused()
 	w.waiting = w.waiting[:0]
 	w.arrivals = nil

@@ -1,6 +1,9 @@
 package sink
 
-import "time"
+import (
+	"context"
+	"time"
+)
 
 const (
 	// flushBytes is the maximum size of the rows that a writer buffers for its next transaction, unless that grows.
@@ -8,6 +11,8 @@ const (
 	// Transactions grow by doubling, up to these limits.
 	mostDoublings = 3
 	grownBytes    = 16 << 20
+	// nearbyBytes replaces grownBytes for a server nearby, where larger transactions gain too little for their memory.
+	nearbyBytes = 6 << 20
 )
 
 // commitPacer lets the transactions of a first load into PostgreSQL grow while the server is the slower side. At each
@@ -15,6 +20,8 @@ const (
 // written most of the log by then. Other transactions grow if the server is distant.
 type commitPacer struct {
 	doublings int
+	nearby    bool // see measureDistance
+	probes    int
 	committed time.Time // when the last transaction ended
 }
 
@@ -25,6 +32,9 @@ func (p commitPacer) full(usual, rows int, bytes int64, endOfSplit bool) bool {
 	}
 	maxRows := usual << p.doublings
 	maxBytes := min(int64(flushBytes)<<p.doublings, grownBytes)
+	if p.nearby {
+		maxBytes = min(maxBytes, nearbyBytes)
+	}
 	return rows >= maxRows || bytes >= maxBytes
 }
 
@@ -54,4 +64,22 @@ const slowCommit = 15 * time.Millisecond
 // commitsSlowly reports whether larger transactions would save time in round trips.
 func (w *writer) commitsSlowly() bool {
 	return w.first.grows && w.commitTime >= slowCommit && !w.d.Traits().LimitedTransactions
+}
+
+const (
+	nearbyRoundTrip = 5 * time.Millisecond
+	// distanceProbes is more than one, because a busy machine can delay an answer.
+	distanceProbes = 2
+)
+
+// measureDistance times a round trip before transactions outgrow nearbyBytes. The time of a COMMIT would include the last rows.
+func (w *writer) measureDistance(ctx context.Context) {
+	mayOutgrow := w.pace.doublings > 0 && 2*w.bytes > nearbyBytes
+	if !mayOutgrow || w.pace.nearby || w.pace.probes == distanceProbes || w.long != nil {
+		return
+	}
+	w.pace.probes++
+	began := time.Now()
+	err := w.exec(ctx, "SELECT 1") // the next transaction reports a lost connection
+	w.pace.nearby = err == nil && time.Since(began) < nearbyRoundTrip
 }

@@ -31,3 +31,13 @@ func TestTransactionsGrowWhileTheServerIsSlower(t *testing.T) {
 		t.Errorf("%v rows, want %v", sizes, want)
 	}
 }
+
+func TestOnlyADistantServerGetsTheLargestTransactions(t *testing.T) {
+	t.Parallel()
+	for _, nearby := range []bool{false, true} {
+		p := commitPacer{doublings: mostDoublings, nearby: nearby}
+		if got := p.full(100, 1, nearbyBytes, false); got != nearby {
+			t.Errorf("nearby = %t: %d bytes end a transaction: %t", nearby, nearbyBytes, got)
+		}
+	}
+}
