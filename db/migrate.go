@@ -54,6 +54,10 @@ func Migrate(ctx context.Context, s Store, nowMs int64, all []migrations.Migrati
 		}
 		version := schema.Version
 		outcome, err := apply(ctx, s, nowMs, all[:version+1])
+		for err == nil && version+1 < len(all) { // reading the version in between would parse each new schema
+			version++
+			outcome, err = apply(ctx, s, nowMs, all[:version+1])
+		}
 		if err == nil {
 			continue
 		}

@@ -10,7 +10,6 @@ import (
 // findDrivers makes jobs load JDBC drivers from a SEATUNNEL_HOME, or from the usual one if home is "".
 func (t *terminal) findDrivers(home string) {
 	jvm.SetHome(sync.OnceValue(func() string {
-		cfg, _ := config.Load(config.Options{Role: config.Client, Home: home, Executable: t.executable()}) // its problems do not matter here
-		return cfg.Home
+		return config.Home(config.Options{Home: home, Executable: t.executable()})
 	}))
 }

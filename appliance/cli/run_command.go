@@ -5,10 +5,10 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/spf13/cobra"
 
-	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/submit"
@@ -85,11 +85,13 @@ func (r runRequest) restoreCommand(id string) string {
 	return r.command(file) + " --restore " + id
 }
 
-var plainWord = lazyregexp.New(`^[\pL\pN_@%+=:,./-]+$`)
+func needsQuotes(r rune) bool {
+	return !unicode.IsLetter(r) && !unicode.IsNumber(r) && !strings.ContainsRune("_@%+=:,./-", r)
+}
 
 // shellWord quotes an argument for a shell if it must be.
 func shellWord(s string) string {
-	if plainWord.MatchString(s) {
+	if s != "" && !strings.ContainsFunc(s, needsQuotes) {
 		return s
 	}
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"

@@ -82,7 +82,7 @@ type Config struct {
 	JVM  JVM
 	Logs Logs
 
-	settings []Setting
+	settings func() []Setting
 }
 
 // File is a configuration file, whether it exists or not.

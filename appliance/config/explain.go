@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"slices"
@@ -21,7 +22,22 @@ type Setting struct {
 }
 
 // Explain returns all settings that have an effect or were given, in the order of the files.
-func (c *Config) Explain() []Setting { return slices.Clone(c.settings) }
+func (c *Config) Explain() []Setting {
+	if c.settings == nil {
+		return nil
+	}
+	return c.settings()
+}
+
+// explained masks and orders the settings. Most commands never ask for them.
+func (l *loader) explained() []Setting {
+	out := slices.Clone(l.settings)
+	for i, s := range out {
+		out[i].Value = show(s.Key, s.Value)
+	}
+	slices.SortStableFunc(out, func(a, b Setting) int { return cmp.Compare(rank(a.Key), rank(b.Key)) })
+	return out
+}
 
 var ranks = []string{"SEATUNNEL_HOME", "file ", "seatunnel.", "hazelcast.", "hazelcast-client.", "jvm."}
 
@@ -31,7 +47,6 @@ func rank(key string) int {
 
 // set adds a setting, or replaces the one with the same key.
 func (l *loader) set(s Setting) {
-	s.Value = show(s.Key, s.Value)
 	if i, ok := l.index[s.Key]; ok {
 		if s.Note == "" {
 			s.Note = l.settings[i].Note

@@ -1,11 +1,9 @@
 package config
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"seikan/engine/jobfile/conf"
@@ -45,13 +43,7 @@ type loader struct {
 // Load reads all files that the role needs and reports all problems at once. The Config is never nil; it is
 // valid if problems.Err() is nil.
 func Load(o Options) (*Config, conf.Diagnostics) {
-	if o.Env == nil {
-		o.Env = os.Getenv
-	}
-	if o.ReadFile == nil {
-		o.ReadFile = os.ReadFile
-	}
-	l := &loader{o: o, cfg: &Config{Role: Hybrid}, index: map[string]int{}, props: map[string]string{}}
+	l := newLoader(o)
 	l.role()
 	l.home()
 	l.jvm()
@@ -67,9 +59,25 @@ func Load(o Options) (*Config, conf.Diagnostics) {
 	l.crossChecks()
 	l.place(namespaceKey)
 	l.place(logsDirKey)
-	slices.SortStableFunc(l.settings, func(a, b Setting) int { return cmp.Compare(rank(a.Key), rank(b.Key)) })
-	l.cfg.settings = l.settings
+	l.cfg.settings = l.explained
 	return l.cfg, l.problems
+}
+
+// Home returns the Config.Home that Load would find.
+func Home(o Options) string {
+	l := newLoader(o)
+	l.home()
+	return l.cfg.Home
+}
+
+func newLoader(o Options) *loader {
+	if o.Env == nil {
+		o.Env = os.Getenv
+	}
+	if o.ReadFile == nil {
+		o.ReadFile = os.ReadFile
+	}
+	return &loader{o: o, cfg: &Config{Role: Hybrid}, index: map[string]int{}, props: map[string]string{}}
 }
 
 func (l *loader) role() {

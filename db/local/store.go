@@ -89,7 +89,13 @@ func open(path string, o Options) (*Store, error) {
 	s.turn <- struct{}{}
 
 	ctx := context.Background()
-	if err = s.useWAL(ctx); err == nil {
+	var connecting sync.WaitGroup
+	if info, err := os.Stat(path); err == nil && info.Size() > 0 { // each connection parses the schema, which takes milliseconds
+		connecting.Go(func() { _ = s.reader.PingContext(ctx) }) // the first query repeats an error
+	}
+	err = s.useWAL(ctx)
+	connecting.Wait()
+	if err == nil {
 		err = db.Migrate(ctx, s, o.Clock().UnixMilli(), o.Migrations)
 	}
 	if err != nil {

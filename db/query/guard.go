@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"fmt"
 	"strings"
+	"sync"
 
 	"modernc.org/sqlite"
 	sqlite3 "modernc.org/sqlite/lib"
@@ -130,15 +131,15 @@ func (g *guard) mayRead(table, column, db, within string) bool {
 }
 
 func (g *guard) note(view, column string) {
-	if kind, again := g.kinds[column]; again && kind != columnKinds[view+"."+column] {
+	if kind, again := g.kinds[column]; again && kind != columnKinds()[view+"."+column] {
 		g.kinds[column] = "" // two views mean different things by it
 		return
 	}
-	g.kinds[column] = columnKinds[view+"."+column]
+	g.kinds[column] = columnKinds()[view+"."+column]
 }
 
 // columnKinds are the kinds of the columns of all views.
-var columnKinds = func() map[string]string {
+var columnKinds = sync.OnceValue(func() map[string]string {
 	out := map[string]string{}
 	for _, v := range views.Describe() {
 		for _, c := range v.Columns {
@@ -146,7 +147,7 @@ var columnKinds = func() map[string]string {
 		}
 	}
 	return out
-}()
+})
 
 // schemaTables can be read beside the views.
 var schemaTables = map[string]bool{

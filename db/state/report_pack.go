@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/gzipjson"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/secret"
 )
@@ -72,13 +73,9 @@ func reportCleaner(mask func(string) string) func(texts ...*string) {
 // packWithin compresses r, and shortens r until the result has at most limit bytes.
 func packWithin(r storedReport, limit int) ([]byte, error) {
 	for keep := max(len(r.Tables), len(r.Differences)); ; keep = keep * 2 / 3 {
-		var packed bytes.Buffer
-		w := gzip.NewWriter(&packed)
-		if err := json.NewEncoder(w).Encode(storedReport{r.Shortened(keep), r.Retried, r.Early}); err != nil {
-			return nil, err
-		}
-		if err := w.Close(); err != nil || packed.Len() <= limit || keep == 0 {
-			return packed.Bytes(), err
+		packed, err := gzipjson.Marshal(storedReport{r.Shortened(keep), r.Retried, r.Early})
+		if err != nil || len(packed) <= limit || keep == 0 {
+			return packed, err
 		}
 	}
 }

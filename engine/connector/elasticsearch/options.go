@@ -60,12 +60,18 @@ func init() {
 	spec := option.Spec{Name: "Elasticsearch", Category: "search", Options: connectionOptions, Example: `Elasticsearch { hosts = ["localhost:9200"], index = "orders" }`,
 		Rules: []option.Rule{option.Required("hosts"), option.Together("auth.api_key_id", "auth.api_key")}}
 	list := option.Option{Key: "index_list", Group: option.Table, Type: option.Objects, Fields: indexOptions, Rules: []option.Rule{option.Required("index")}, Doc: "Several indexes, each read as a table."}
-	spec.Summary = "Reads indexes of Elasticsearch or OpenSearch in parallel slices."
-	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec.With(append(slices.Clip(indexOptions), list), option.AtLeastOne("index", "index_list")), New: newSource, Connect: connect, Inspect: inspect})
-	spec.Summary = "Indexes, updates and deletes documents in Elasticsearch or OpenSearch."
-	plugin.RegisterSink(&plugin.SinkFactory{Promises: promises, Prototype: (*sink)(nil),
-		Types: []*typemap.Table{types},
-		Spec:  spec.With(writeOptions, option.Required("index")), New: newSink, Connect: connect, MultiTable: true})
+	plugin.RegisterSourceFunc(spec.Name, func() *plugin.SourceFactory {
+		spec := spec
+		spec.Summary = "Reads indexes of Elasticsearch or OpenSearch in parallel slices."
+		return &plugin.SourceFactory{Spec: spec.With(append(slices.Clip(indexOptions), list), option.AtLeastOne("index", "index_list")), New: newSource, Connect: connect, Inspect: inspect}
+	})
+	plugin.RegisterSinkFunc(spec.Name, func() *plugin.SinkFactory {
+		spec := spec
+		spec.Summary = "Indexes, updates and deletes documents in Elasticsearch or OpenSearch."
+		return &plugin.SinkFactory{Promises: promises, Prototype: (*sink)(nil),
+			Types: []*typemap.Table{types},
+			Spec:  spec.With(writeOptions, option.Required("index")), New: newSink, Connect: connect, MultiTable: true}
+	})
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: spec.Name, Names: []string{"elasticsearch", "opensearch"}, Form: "elasticsearch[+https]://HOST/INDEX", Parse: parseURL,
 		PasswordKey: "password", PasswordVariable: "ELASTIC_PASSWORD", Write: copyOptions, ManyTables: true, Ungrouped: true,
 		Read: func(index string) *conf.Node { return conf.ObjectOf("index", index, "source", []string{idField, "*"}) }})

@@ -108,15 +108,21 @@ func sinkOptions() []option.Option {
 func init() {
 	spec := option.Spec{Name: pluginName, Options: connectionOptions, Rules: []option.Rule{option.Required(catalogKey)},
 		Example: `Iceberg { iceberg.catalog.config { type = rest, uri = "http://localhost:8181" }, namespace = "shop", table = "orders" }`}
-	spec.Summary = "Reads Apache Iceberg tables: a snapshot, or the appends since one."
-	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec.With(sourceOptions(), option.AtLeastOne("table", "table_list")),
-		New: newSource, Connect: connect, LocalData: localData})
-	spec.Summary = "Appends, updates and deletes rows in Apache Iceberg tables, and compacts them."
-	plugin.RegisterSink(&plugin.SinkFactory{Promises: plugin.TablePromises(savemode.FirstCommitTerms), Prototype: (*sink)(nil),
-		Spec: spec.With(sinkOptions()), New: newSink, Connect: connect, MultiTable: true, Committer: true, History: history,
-		LocalData: localData,
-		Types:     []*typemap.Table{datafile.Types},
-		Guarantee: func(*option.Values) plugin.Guarantee { return plugin.TwoPhaseCommit }})
+	plugin.RegisterSourceFunc(pluginName, func() *plugin.SourceFactory {
+		spec := spec
+		spec.Summary = "Reads Apache Iceberg tables: a snapshot, or the appends since one."
+		return &plugin.SourceFactory{Spec: spec.With(sourceOptions(), option.AtLeastOne("table", "table_list")),
+			New: newSource, Connect: connect, LocalData: localData}
+	})
+	plugin.RegisterSinkFunc(pluginName, func() *plugin.SinkFactory {
+		spec := spec
+		spec.Summary = "Appends, updates and deletes rows in Apache Iceberg tables, and compacts them."
+		return &plugin.SinkFactory{Promises: plugin.TablePromises(savemode.FirstCommitTerms), Prototype: (*sink)(nil),
+			Spec: spec.With(sinkOptions()), New: newSink, Connect: connect, MultiTable: true, Committer: true, History: history,
+			LocalData: localData,
+			Types:     []*typemap.Table{datafile.Types},
+			Guarantee: func(*option.Values) plugin.Guarantee { return plugin.TwoPhaseCommit }}
+	})
 	plugin.RegisterScheme(scheme)
 }
 

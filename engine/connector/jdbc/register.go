@@ -28,24 +28,28 @@ import (
 )
 
 func init() {
-	plugin.RegisterSource(&plugin.SourceFactory{Spec: source.Spec(), New: source.New, Connect: connection.Prober(false),
-		LocalData: connection.LocalData, KeepsInstants: true})
-	plugin.RegisterSink(&plugin.SinkFactory{
-		Spec:              sink.Spec(),
-		Guarantee:         sink.Guarantee,
-		Promises:          sink.Promises,
-		LocalData:         connection.LocalData,
-		Held:              sink.Held,
-		Prototype:         sink.Prototype,
-		Types:             types(),
-		Rounds:            true,
-		Numerals:          true,
-		MultiTable:        true,
-		ExactlyOnceOption: "is_exactly_once",
-		System:            sink.System,
-		TakesInstants:     connection.HasZonedSessions,
-		New:               sink.Factory{Migrator: migrate.Migrator{}}.New,
-		Connect:           connection.Prober(true),
+	plugin.RegisterSourceFunc("Jdbc", func() *plugin.SourceFactory {
+		return &plugin.SourceFactory{Spec: source.Spec(), New: source.New, Connect: connection.Prober(false),
+			LocalData: connection.LocalData, KeepsInstants: true}
+	})
+	plugin.RegisterSinkFunc("Jdbc", func() *plugin.SinkFactory {
+		return &plugin.SinkFactory{
+			Spec:              sink.Spec(),
+			Guarantee:         sink.Guarantee,
+			Promises:          sink.Promises,
+			LocalData:         connection.LocalData,
+			Held:              sink.Held,
+			Prototype:         sink.Prototype,
+			Types:             types(),
+			Rounds:            true,
+			Numerals:          true,
+			MultiTable:        true,
+			ExactlyOnceOption: "is_exactly_once",
+			System:            sink.System,
+			TakesInstants:     connection.HasZonedSessions,
+			New:               sink.Factory{Migrator: migrate.Migrator{}}.New,
+			Connect:           connection.Prober(true),
+		}
 	})
 }
 

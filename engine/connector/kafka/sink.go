@@ -16,10 +16,12 @@ import (
 // system is the plugin.Job.TargetSystem of sources whose rows go to Kafka.
 const system = "Kafka"
 
-func init() {
-	plugin.RegisterSink(&plugin.SinkFactory{Promises: promises, Prototype: (*sink)(nil),
+func init() { plugin.RegisterSinkFunc("Kafka", sinkFactory) }
+
+func sinkFactory() *plugin.SinkFactory {
+	return &plugin.SinkFactory{Promises: promises, Prototype: (*sink)(nil),
 		Spec: sinkSpec(), Guarantee: guarantee, New: newSharingSink, Connect: listTopics,
-		System: func(*option.Values) string { return system }})
+		System: func(*option.Values) string { return system }}
 }
 
 func guarantee(opts *option.Values) plugin.Guarantee {

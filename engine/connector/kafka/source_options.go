@@ -70,9 +70,11 @@ func formatNames() []string {
 	return out
 }
 
-func init() {
+func init() { plugin.RegisterSourceFunc("Kafka", sourceFactory) }
+
+func sourceFactory() *plugin.SourceFactory {
 	tables := tableOptions()
-	plugin.RegisterSource(&plugin.SourceFactory{New: newSource, Inspect: look, Connect: listTopics, Held: heldGroups, Position: position, Spec: &option.Spec{
+	return &plugin.SourceFactory{New: newSource, Inspect: look, Connect: listTopics, Held: heldGroups, Position: position, Spec: &option.Spec{
 		Name:    "Kafka",
 		Summary: "Reads topics of Apache Kafka.",
 		Doc: "Each partition is read by one reader, in order. In BATCH mode, the job reads what the partitions have when it starts; in STREAMING mode, it waits for more. " +
@@ -88,5 +90,5 @@ func init() {
 		}...), tables...),
 		Rules:   []option.Rule{option.Required("bootstrap.servers"), option.OneOf("topic", "table_list")},
 		Example: "Kafka {\n  bootstrap.servers = \"kafka-1:9092\"\n  topic = \"orders\"\n  start_mode = earliest\n  schema { fields { id = bigint, name = string } }\n}",
-	}})
+	}}
 }

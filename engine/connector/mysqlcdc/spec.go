@@ -7,8 +7,10 @@ import (
 	"seikan/engine/plugin/sshclient"
 )
 
-func init() {
-	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec(), New: newSource, Connect: connect, Exclusive: exclusiveID, Position: cdc.Position})
+func init() { plugin.RegisterSourceFunc("MySQL-CDC", sourceFactory) }
+
+func sourceFactory() *plugin.SourceFactory {
+	return &plugin.SourceFactory{Spec: spec(), New: newSource, Connect: connect, Exclusive: exclusiveID, Position: cdc.Position}
 }
 
 // The startup modes and stop modes.

@@ -7,9 +7,11 @@ import (
 	"seikan/engine/plugin/sshclient"
 )
 
-func init() {
-	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec(), New: newSource, Connect: connect, Slot: replicationSlot, Exclusive: exclusiveSlot,
-		Position: cdc.Position, KeepsInstants: true})
+func init() { plugin.RegisterSourceFunc("Postgres-CDC", sourceFactory) }
+
+func sourceFactory() *plugin.SourceFactory {
+	return &plugin.SourceFactory{Spec: spec(), New: newSource, Connect: connect, Slot: replicationSlot, Exclusive: exclusiveSlot,
+		Position: cdc.Position, KeepsInstants: true}
 }
 
 // The startup modes.

@@ -72,15 +72,19 @@ var writeOptions = []option.Option{
 
 func init() {
 	const example = `RabbitMQ { host = "localhost", queue_name = "orders" }`
-	plugin.RegisterSource(&plugin.SourceFactory{New: newSource, Connect: connect, Inspect: inspect, Spec: &option.Spec{Name: "RabbitMQ", Category: "queues",
-		Summary: "Consumes a RabbitMQ queue, and acknowledges messages after their rows are committed.", Example: example,
-		Options: slices.Concat(sharedOptions, readOptions, messages.Options(plugin.MessageFormat.ReadOptions, formats...)), Rules: []option.Rule{option.Required("host", "queue_name")}}})
-	plugin.RegisterSink(&plugin.SinkFactory{Promises: bulk.SendOnlyPromises, Prototype: (*bulk.Sink)(nil),
-		New: newSink, Connect: connect, Spec: &option.Spec{Name: "RabbitMQ", Category: "queues",
-			Summary: "Publishes rows to RabbitMQ as persistent messages, with publisher confirms.", Example: example,
-			Options: slices.Concat(sharedOptions, writeOptions, messages.Options(plugin.MessageFormat.WriteOptions, formats...)),
-			Rules:   []option.Rule{option.Required("host"), option.AtLeastOne("queue_name", "routing_key")}},
-		System: func(*option.Values) string { return system }})
+	plugin.RegisterSourceFunc("RabbitMQ", func() *plugin.SourceFactory {
+		return &plugin.SourceFactory{New: newSource, Connect: connect, Inspect: inspect, Spec: &option.Spec{Name: "RabbitMQ", Category: "queues",
+			Summary: "Consumes a RabbitMQ queue, and acknowledges messages after their rows are committed.", Example: example,
+			Options: slices.Concat(sharedOptions, readOptions, messages.Options(plugin.MessageFormat.ReadOptions, formats...)), Rules: []option.Rule{option.Required("host", "queue_name")}}}
+	})
+	plugin.RegisterSinkFunc("RabbitMQ", func() *plugin.SinkFactory {
+		return &plugin.SinkFactory{Promises: bulk.SendOnlyPromises, Prototype: (*bulk.Sink)(nil),
+			New: newSink, Connect: connect, Spec: &option.Spec{Name: "RabbitMQ", Category: "queues",
+				Summary: "Publishes rows to RabbitMQ as persistent messages, with publisher confirms.", Example: example,
+				Options: slices.Concat(sharedOptions, writeOptions, messages.Options(plugin.MessageFormat.WriteOptions, formats...)),
+				Rules:   []option.Rule{option.Required("host"), option.AtLeastOne("queue_name", "routing_key")}},
+			System: func(*option.Values) string { return system }}
+	})
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: "RabbitMQ", Names: []string{"amqp", "amqps"}, Form: "amqp://HOST/[VHOST/]QUEUE", Parse: parseURL, PasswordKey: "password", PasswordVariable: "RABBITMQ_PASSWORD",
 		Read: func(queue string) *conf.Node { return conf.ObjectOf("queue_name", queue, "acknowledge", false) }, Write: copyOptions})
 }

@@ -58,16 +58,20 @@ var writeOptions = []option.Option{
 
 func init() {
 	server := option.AtLeastOne("host", "nodes")
-	plugin.RegisterSource(&plugin.SourceFactory{New: newSource, Connect: connect, Inspect: inspect, Spec: &option.Spec{Name: "Redis", Category: "databases",
-		Summary: "Reads the Redis keys that match a pattern.", Example: `Redis { host = "localhost", keys = "user:*", data_type = "hash" }`,
-		Options: slices.Concat(sharedOptions, readOptions, messages.Options(plugin.MessageFormat.ReadOptions, formats...)), Rules: []option.Rule{server, option.Required("keys", "data_type")}}})
-	plugin.RegisterSink(&plugin.SinkFactory{Promises: promises, Prototype: readableSink{},
-		System: func(*option.Values) string { return system },
-		New:    newSink, Connect: connect, MultiTable: true, Guarantee: guarantee, Spec: &option.Spec{Name: "Redis", Category: "databases",
-			Summary: "Writes rows to Redis strings, hashes, lists and sets.",
-			Example: `Redis { host = "localhost", key = "user:{id}", support_custom_key = true, data_type = "hash" }`,
-			Options: slices.Concat(sharedOptions, writeOptions, messages.Options(plugin.MessageFormat.WriteOptions, formats...)),
-			Rules:   []option.Rule{server, option.Required("key", "data_type")}}})
+	plugin.RegisterSourceFunc("Redis", func() *plugin.SourceFactory {
+		return &plugin.SourceFactory{New: newSource, Connect: connect, Inspect: inspect, Spec: &option.Spec{Name: "Redis", Category: "databases",
+			Summary: "Reads the Redis keys that match a pattern.", Example: `Redis { host = "localhost", keys = "user:*", data_type = "hash" }`,
+			Options: slices.Concat(sharedOptions, readOptions, messages.Options(plugin.MessageFormat.ReadOptions, formats...)), Rules: []option.Rule{server, option.Required("keys", "data_type")}}}
+	})
+	plugin.RegisterSinkFunc("Redis", func() *plugin.SinkFactory {
+		return &plugin.SinkFactory{Promises: promises, Prototype: readableSink{},
+			System: func(*option.Values) string { return system },
+			New:    newSink, Connect: connect, MultiTable: true, Guarantee: guarantee, Spec: &option.Spec{Name: "Redis", Category: "databases",
+				Summary: "Writes rows to Redis strings, hashes, lists and sets.",
+				Example: `Redis { host = "localhost", key = "user:{id}", support_custom_key = true, data_type = "hash" }`,
+				Options: slices.Concat(sharedOptions, writeOptions, messages.Options(plugin.MessageFormat.WriteOptions, formats...)),
+				Rules:   []option.Rule{server, option.Required("key", "data_type")}}}
+	})
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: "Redis", Names: []string{"redis", "rediss"}, Form: "redis://HOST/DB/KEYS", Parse: parseURL, PasswordKey: "auth", PasswordVariable: "REDISCLI_AUTH",
 		Read: func(keys string) *conf.Node { return conf.ObjectOf("keys", keys) }, Write: copyOptions,
 		ManyTables: true, Ungrouped: true})

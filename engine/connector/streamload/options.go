@@ -64,12 +64,18 @@ func (p *product) register(exampleNodes string) {
 	name, scheme := string(p.name), strings.ToLower(string(p.name))
 	spec := option.Spec{Name: name, Doc: untested, Options: p.connectionOptions(), Rules: []option.Rule{option.Required(p.nodesKey, "username")},
 		Example: fmt.Sprintf("%s {\n  %s\n  username = \"root\"\n  database = \"shop\"\n  table = \"orders\"\n}", name, exampleNodes)}
-	spec.Summary = "Reads tables through the MySQL port. Not tested against a real server."
-	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec.With(p.sourceOptions(), option.OneOf("table", "table_list")), New: p.newSource, Connect: p.connect})
-	spec.Summary = "Writes tables with Stream Load. Not tested against a real server."
-	plugin.RegisterSink(&plugin.SinkFactory{Promises: warehouse.Promises, Prototype: (*warehouse.Sink)(nil),
-		Spec: spec.With(p.sinkOptions(), warehouse.CustomSQLRule), Types: []*typemap.Table{p.types},
-		New: p.newSink, Guarantee: guarantee, Connect: p.connect, MultiTable: true})
+	plugin.RegisterSourceFunc(name, func() *plugin.SourceFactory {
+		spec := spec
+		spec.Summary = "Reads tables through the MySQL port. Not tested against a real server."
+		return &plugin.SourceFactory{Spec: spec.With(p.sourceOptions(), option.OneOf("table", "table_list")), New: p.newSource, Connect: p.connect}
+	})
+	plugin.RegisterSinkFunc(name, func() *plugin.SinkFactory {
+		spec := spec
+		spec.Summary = "Writes tables with Stream Load. Not tested against a real server."
+		return &plugin.SinkFactory{Promises: warehouse.Promises, Prototype: (*warehouse.Sink)(nil),
+			Spec: spec.With(p.sinkOptions(), warehouse.CustomSQLRule), Types: []*typemap.Table{p.types},
+			New: p.newSink, Guarantee: guarantee, Connect: p.connect, MultiTable: true}
+	})
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: name, Names: []string{scheme}, Form: scheme + "://HOST/DATABASE/TABLE", Parse: p.parseURL, ManyTables: true, Typed: true,
 		PasswordKey: "password", PasswordVariable: strings.ToUpper(name) + "_PASSWORD", Write: copyOptions,
 		Read: func(table string) *conf.Node { return conf.ObjectOf("table", table) }})

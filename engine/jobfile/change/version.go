@@ -11,8 +11,9 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
+
+	"seikan/engine/foundation/gzipjson"
 )
 
 // Aspect is a part of a job's definition that decides what a target table contains. The values are stored and shown.
@@ -120,12 +121,11 @@ func (v Version) OfPipeline(pipeline int) Version {
 
 // Encode returns the stored form of the version, which is compressed JSON.
 func (v Version) Encode() ([]byte, error) {
-	var out bytes.Buffer
-	w := gzip.NewWriter(&out)
-	if err := errors.Join(json.NewEncoder(w).Encode(v), w.Close()); err != nil {
+	packed, err := gzipjson.Marshal(v)
+	if err != nil {
 		return nil, fmt.Errorf("encode the definition of the job's tables: %w", err)
 	}
-	return out.Bytes(), nil
+	return packed, nil
 }
 
 // Decode parses the result of Version.Encode.

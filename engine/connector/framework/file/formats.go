@@ -69,10 +69,12 @@ var lineFormats = []string{"text", "csv", "json", "xml", "debezium_json", "canal
 // them; checkChoices checks later whether the format supports the chosen value.
 func mergeOptions(lists ...[]option.Option) []option.Option {
 	var out []option.Option
+	index := map[string]int{}
 	for _, list := range lists {
 		for _, o := range list {
-			i := slices.IndexFunc(out, func(p option.Option) bool { return p.Key == o.Key })
-			if i < 0 {
+			i, listed := index[o.Key]
+			if !listed {
+				index[o.Key] = len(out)
 				o.Choices = slices.Clone(o.Choices)
 				o.Group = cmp.Or(o.Group, option.Format) // those of formats have no group of their own
 				out = append(out, o)

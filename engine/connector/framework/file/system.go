@@ -152,8 +152,8 @@ func sinkRoots(opts *option.Values) []string { return []string{opts.String("path
 
 // Register registers the source and sink of a connector. Call it from init.
 func Register(c Connector) {
-	plugin.RegisterSource(SourceFactory(c))
-	plugin.RegisterSink(SinkFactory(c))
+	plugin.RegisterSourceFunc(c.Name, func() *plugin.SourceFactory { return SourceFactory(c) })
+	plugin.RegisterSinkFunc(c.Name, func() *plugin.SinkFactory { return SinkFactory(c) })
 	connectors[c.Name] = c
 	if c.Scheme != nil {
 		c.Scheme.Plugin = c.Name

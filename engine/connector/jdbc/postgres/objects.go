@@ -88,10 +88,10 @@ func (c *objectCatalog) read(ctx context.Context, conn *sql.Conn, d server, name
 		add   func(row []string) error
 	}{
 		{describeSession, nil, c.addSession},
-		{listDefinitions, withTables, c.addRow},
+		{objectQuery(listDefinitions), withTables, c.addRow},
 		{listPartitions, withTables, c.addPartition},
-		{listProperties, withTables, c.addRow},
-		{listAccess, withTables, c.addRow},
+		{objectQuery(listProperties), withTables, c.addRow},
+		{objectQuery(listAccess), withTables, c.addRow},
 		{listTables, withTables, c.addTable},
 		{listDependencies, nil, c.addDependency},
 	} {

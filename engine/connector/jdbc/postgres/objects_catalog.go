@@ -23,7 +23,7 @@ rel AS (SELECT c.*, x.n, x.depth, c.oid::regclass::text AS name, format('%I.%I',
 // objectQuery returns a query whose rows are those of objectRow. selects are joined by UNION ALL, and each has the columns key,
 // kind, name, table, statement, the key of what the object needs, and a JSON object with the other fields. The result is in
 // the order of the selects, and then of the keys.
-func objectQuery(selects ...string) string {
+func objectQuery(selects []string) string {
 	var parts []string
 	for i, s := range selects {
 		parts = append(parts, "SELECT "+strconv.Itoa(i)+
@@ -106,30 +106,30 @@ func unqualified(definition, before string) string {
 }
 
 // listDefinitions has the objects that belong to no table, and those that act on rows.
-var listDefinitions = objectQuery(
+var listDefinitions = []string{
 	`SELECT 'pg_namespace' || n.oid, 'schema', n.nspname, -1, CASE WHEN NOT n.visible
   THEN format('CREATE SCHEMA %I', n.nspname) END, NULL,
-  jsonb_build_object('early', true, 'visible', n.visible) FROM `+ownSchemas,
+  jsonb_build_object('early', true, 'visible', n.visible) FROM ` + ownSchemas,
 
-	`SELECT 'pg_type' || t.oid, 'type', t.name, -1, `+createType+`, NULL,
-  jsonb_build_object('word', t.typname, 'drop', format('DROP %s %s', t.word, t.name)) FROM `+ownTypes,
+	`SELECT 'pg_type' || t.oid, 'type', t.name, -1, ` + createType + `, NULL,
+  jsonb_build_object('word', t.typname, 'drop', format('DROP %s %s', t.word, t.name)) FROM ` + ownTypes,
 
-	`SELECT 'pg_proc' || p.oid, p.kind, p.listed, -1, CASE p.prokind WHEN 'a' THEN `+aggregate+`
+	`SELECT 'pg_proc' || p.oid, p.kind, p.listed, -1, CASE p.prokind WHEN 'a' THEN ` + aggregate + `
   ELSE pg_get_functiondef(p.oid) END, NULL,
   jsonb_build_object('word', p.proname, 'entry', 'function ' || p.listed, 'drop', 'DROP ROUTINE ' || p.signature,
     'qualifier', CASE WHEN p.visible THEN quote_ident(p.nspname) || '.' END,
     'then', CASE WHEN NOT has_function_privilege('public', p.oid, 'EXECUTE')
       THEN format('REVOKE ALL ON ROUTINE %s FROM PUBLIC', p.signature) END,
-    'runsAs', CASE WHEN p.prosecdef THEN `+runsAs+`p.proowner) END,
+    'runsAs', CASE WHEN p.prosecdef THEN ` + runsAs + `p.proowner) END,
     'early', p.oid IN (SELECT refobjid FROM pg_depend WHERE refclassid = 'pg_proc'::regclass AND deptype = 'n'
       AND classid IN ('pg_attrdef'::regclass, 'pg_constraint'::regclass, 'pg_class'::regclass, 'pg_type'::regclass)))
-        FROM `+routines,
+        FROM ` + routines,
 
 	`SELECT 'pg_class' || r.oid, lower(r.word), r.listed, -1, format('CREATE %s %s%s AS %s%s', r.word, r.name,
-    ' WITH (' || `+options("r.reloptions", "")+` || ')', v.query, CASE r.relkind WHEN 'm' THEN ' WITH NO DATA' END), NULL,
+    ' WITH (' || ` + options("r.reloptions", "") + ` || ')', v.query, CASE r.relkind WHEN 'm' THEN ' WITH NO DATA' END), NULL,
   jsonb_build_object('word', r.relname, 'query', CASE r.relkind WHEN 'v' THEN v.query END,
     'drop', format('DROP %s %s', r.word, r.name),
-    'runsAs', CASE WHEN `+ownerMatters+` THEN `+runsAs+`r.relowner) END)
+    'runsAs', CASE WHEN ` + ownerMatters + ` THEN ` + runsAs + `r.relowner) END)
 FROM rel r, LATERAL (SELECT rtrim(pg_get_viewdef(r.oid), ';') OFFSET 0) v(query) WHERE r.n < 0`,
 
 	`SELECT 'contents' || r.oid, 'contents', 'of materialized view ' || r.listed, -1, 'REFRESH MATERIALIZED VIEW ' || r.name,
@@ -137,24 +137,24 @@ FROM rel r, LATERAL (SELECT rtrim(pg_get_viewdef(r.oid), ';') OFFSET 0) v(query)
   '{"detail": true}' FROM rel r WHERE r.relkind = 'm' AND r.relispopulated`,
 
 	`SELECT 'pg_trigger' || t.oid, 'trigger', concat_ws(' ', t.tgname, r.place), r.n,
-  `+unqualified("pg_get_triggerdef(t.oid)", "ON")+`, r.holder,
+  ` + unqualified("pg_get_triggerdef(t.oid)", "ON") + `, r.holder,
   jsonb_build_object('local', t.tgname, 'drop', format('DROP TRIGGER %I ON %s', t.tgname, r.name),
-    'then', 'ALTER TABLE ' || r.name || ' ' || CASE t.tgenabled `+firing+` END || ' TRIGGER ' || quote_ident(t.tgname))
-FROM rel r JOIN pg_trigger t ON t.tgrelid = r.oid WHERE `+ownTrigger,
+    'then', 'ALTER TABLE ' || r.name || ' ' || CASE t.tgenabled ` + firing + ` END || ' TRIGGER ' || quote_ident(t.tgname))
+FROM rel r JOIN pg_trigger t ON t.tgrelid = r.oid WHERE ` + ownTrigger,
 
 	`SELECT 'firing' || t.oid, 'state of trigger', concat_ws(' ', t.tgname, r.place), r.n,
-  format('ALTER TABLE %s %s TRIGGER %I', r.name, CASE t.tgenabled `+firing+` ELSE 'ENABLE' END, t.tgname), r.holder, `+alters+`
+  format('ALTER TABLE %s %s TRIGGER %I', r.name, CASE t.tgenabled ` + firing + ` ELSE 'ENABLE' END, t.tgname), r.holder, ` + alters + `
 FROM rel r JOIN pg_trigger t ON t.tgrelid = r.oid JOIN pg_trigger p ON p.oid = (to_jsonb(t)->>'tgparentid')::oid
 WHERE r.depth > 0 AND NOT p.tgisinternal AND t.tgenabled <> p.tgenabled`,
 
 	// An upsert is refused even if the rule is disabled. A rule runs as the owner of its table.
 	`SELECT 'pg_rewrite' || w.oid, 'rule', concat_ws(' ', w.rulename, r.place), r.n,
   replace(rtrim(pg_get_ruledef(w.oid), ';'), ' TO ' || r.qualified, ' TO ' || r.name), r.holder,
-  jsonb_build_object('then', 'ALTER TABLE ' || r.name || ' ' || CASE w.ev_enabled `+firing+` END || ' RULE '
+  jsonb_build_object('then', 'ALTER TABLE ' || r.name || ' ' || CASE w.ev_enabled ` + firing + ` END || ' RULE '
     || quote_ident(w.rulename),
     'suspend', CASE WHEN r.n >= 0 AND r.depth = 0 THEN format('DROP RULE %I ON %s', w.rulename, r.name) END,
     'access', jsonb_build_object('SetOwner', format('ALTER TABLE %s OWNER TO %s', r.name, r.relowner::regrole)),
-    'runsAs', CASE WHEN `+ownerMatters+` THEN `+runsAs+`r.relowner) END)
+    'runsAs', CASE WHEN ` + ownerMatters + ` THEN ` + runsAs + `r.relowner) END)
 FROM rel r JOIN pg_rewrite w ON w.ev_class = r.oid AND w.rulename <> '_RETURN'`,
 
 	// Rows that are older than the check cannot be written again.
@@ -173,12 +173,12 @@ WHERE k.contype = 'c' AND NOT k.convalidated AND k.coninhcount = 0 AND r.depth =
   jsonb_build_object('suspend', CASE r.depth WHEN 0 THEN format('ALTER TABLE %s NO FORCE ROW LEVEL SECURITY', r.name) END)
 FROM rel r WHERE r.relforcerowsecurity`,
 
-	listPolicies+" AND NOT p.polpermissive",
-	listPolicies+" AND p.polpermissive",
+	listPolicies + " AND NOT p.polpermissive",
+	listPolicies + " AND p.polpermissive",
 
 	`SELECT 'large objects', 'large objects', NULL, -1, NULL, NULL, NULL WHERE EXISTS (SELECT FROM pg_largeobject_metadata)`,
 
-	`SELECT 'other' || x.oid, (o).type, (o).identity, -1, NULL, NULL, '{"never": true}' FROM (`+neverCopied+`) x(catalog, oid),
+	`SELECT 'other' || x.oid, (o).type, (o).identity, -1, NULL, NULL, '{"never": true}' FROM (` + neverCopied + `) x(catalog, oid),
   LATERAL (SELECT pg_identify_object(x.catalog, x.oid, 0) OFFSET 0) i(o)`,
 
 	`SELECT 'other', kind, name, n, NULL, NULL, '{"never": true}' FROM (
@@ -192,7 +192,7 @@ FROM rel r WHERE r.relforcerowsecurity`,
   UNION ALL SELECT 'access method', concat_ws(' ', m.amname, r.place), r.n::int FROM rel r JOIN pg_am m ON m.oid = r.relam
     AND m.amname <> 'heap'
 ) x(kind, name, n)`,
-)
+}
 
 const listPolicies = `SELECT 'pg_policy' || p.oid, 'policy', concat_ws(' ', p.polname, r.place), r.n,
   format('CREATE POLICY %I ON %s AS %s FOR %s TO %s%s%s', p.polname, r.name, CASE WHEN p.polpermissive THEN 'PERMISSIVE'

@@ -2,13 +2,13 @@ package postgres
 
 // listProperties has what tables, partitions and views have besides their definitions. The statements that find a name which
 // the target has chosen are blocks.
-var listProperties = objectQuery(
+var listProperties = []string{
 	`SELECT 'property', kind, concat_ws(' ', nullif(x.name, ''), r.place), r.n,
-  format('ALTER %s %s %s', r.word, CASE r.word WHEN 'TABLE' THEN 'ONLY ' ELSE '' END || r.name, action), r.holder, `+alters+`
+  format('ALTER %s %s %s', r.word, CASE r.word WHEN 'TABLE' THEN 'ONLY ' ELSE '' END || r.name, action), r.holder, ` + alters + `
 FROM rel r, LATERAL (SELECT 'unlogged storage', '', 'SET UNLOGGED' WHERE r.relpersistence = 'u' AND r.relkind = 'r'
   UNION ALL SELECT 'storage options', '', 'SET (' || nullif(concat_ws(', ', CASE WHEN r.n >= 0
-    THEN `+options("r.reloptions", "")+` END,
-    (SELECT `+options("t.reloptions", "toast.")+` FROM pg_class t WHERE t.oid = r.reltoastrelid)), '') || ')'
+    THEN ` + options("r.reloptions", "") + ` END,
+    (SELECT ` + options("t.reloptions", "toast.") + ` FROM pg_class t WHERE t.oid = r.reltoastrelid)), '') || ')'
   UNION ALL SELECT 'row type', '', 'OF ' || format_type(nullif(r.reloftype, 0), NULL)
   UNION ALL SELECT 'replica identity', '', 'REPLICA IDENTITY ' || CASE r.relreplident WHEN 'f' THEN 'FULL' WHEN 'n' THEN 'NOTHING'
     ELSE (SELECT 'USING INDEX ' || quote_ident(c.relname) FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid
@@ -17,12 +17,12 @@ FROM rel r, LATERAL (SELECT 'unlogged storage', '', 'SET UNLOGGED' WHERE r.relpe
 WHERE action IS NOT NULL`,
 
 	`SELECT 'property', 'clustering', r.place, r.n, format('ALTER %s %s CLUSTER ON %I', r.word, r.name, c.relname), r.holder,
-  `+alters+`
+  ` + alters + `
 FROM rel r JOIN pg_index i ON i.indrelid = r.oid AND i.indisclustered JOIN pg_class c ON c.oid = i.indexrelid`,
 
 	// A partition has only what differs from its parent.
 	`SELECT 'property', kind, concat_ws(' ', 'of column', a.attname, r.place), r.n, format('ALTER %s %s ALTER COLUMN %I %s',
-  r.word, CASE r.relkind WHEN 'r' THEN 'ONLY ' ELSE '' END || r.name, a.attname, action), r.holder, `+alters+`
+  r.word, CASE r.relkind WHEN 'r' THEN 'ONLY ' ELSE '' END || r.name, a.attname, action), r.holder, ` + alters + `
 FROM rel r JOIN pg_attribute a ON a.attrelid = r.oid AND a.attnum > 0 AND NOT a.attisdropped JOIN pg_type t ON t.oid = a.atttypid
 LEFT JOIN pg_inherits i ON r.depth > 0 AND i.inhrelid = r.oid LEFT JOIN pg_attribute p ON p.attrelid = i.inhparent
   AND p.attname = a.attname,
@@ -30,7 +30,7 @@ LATERAL (SELECT CASE WHEN r.place IS NOT NULL AND a.attgenerated = '' THEN ARRAY
   (SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = a.attrelid AND adnum = a.attnum),
   (SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = p.attrelid AND adnum = p.attnum)] END OFFSET 0) d(defaults),
 LATERAL (VALUES ('statistics target', 'SET STATISTICS ' || nullif(a.attstattarget, -1)),
-  ('options', CASE WHEN a.attoptions IS NOT NULL THEN 'SET (' || `+options("a.attoptions", "")+` || ')' END),
+  ('options', CASE WHEN a.attoptions IS NOT NULL THEN 'SET (' || ` + options("a.attoptions", "") + ` || ')' END),
   ('storage', CASE WHEN a.attstorage <> t.typstorage THEN 'SET STORAGE ' ||
     CASE a.attstorage WHEN 'p' THEN 'PLAIN' WHEN 'e' THEN 'EXTERNAL' WHEN 'm' THEN 'MAIN' ELSE 'EXTENDED' END END),
   ('compression', CASE WHEN a.attlen < 0 THEN 'SET COMPRESSION ' ||
@@ -45,25 +45,25 @@ WHERE action IS NOT NULL`,
   format('DO %L', format('BEGIN EXECUTE format(%L, (SELECT indexrelid::regclass
   FROM pg_index WHERE indrelid = %L::regclass AND pg_partition_root(indexrelid) = %L::regclass), %L); END',
     'ALTER INDEX %s RENAME TO %I',
-  r.name, pg_partition_root(c.oid), c.relname)), r.holder, `+alters+`
+  r.name, pg_partition_root(c.oid), c.relname)), r.holder, ` + alters + `
 FROM rel r JOIN pg_index i ON i.indrelid = r.oid JOIN pg_class c ON c.oid = i.indexrelid AND c.relispartition WHERE r.depth > 0`,
 
 	`SELECT 'pg_class' || c.oid, 'index', c.relname, r.n,
-  `+unqualified("replace(pg_get_indexdef(c.oid), ' ON ONLY ', ' ON ')", "ON")+`, r.holder, `+alters+`
+  ` + unqualified("replace(pg_get_indexdef(c.oid), ' ON ONLY ', ' ON ')", "ON") + `, r.holder, ` + alters + `
 FROM rel r JOIN pg_index i ON i.indrelid = r.oid AND i.indisvalid JOIN pg_class c ON c.oid = i.indexrelid AND NOT c.relispartition
 WHERE r.place IS NOT NULL AND NOT EXISTS (SELECT FROM pg_constraint k WHERE k.conrelid = r.oid AND k.conindid = c.oid
   AND k.contype <> 'f')`,
 
 	`SELECT 'pg_constraint' || k.oid, 'constraint', concat_ws(' ', k.conname, r.place), r.n,
-  format('ALTER TABLE %s ADD CONSTRAINT %I %s', r.name, k.conname, pg_get_constraintdef(k.oid)), r.holder, `+alters+`
+  format('ALTER TABLE %s ADD CONSTRAINT %I %s', r.name, k.conname, pg_get_constraintdef(k.oid)), r.holder, ` + alters + `
 FROM rel r JOIN pg_constraint k ON k.conrelid = r.oid
 WHERE r.depth > 0 AND k.contype IN ('c', 'p', 'u', 'x', 'f') AND k.coninhcount = 0 AND k.conparentid = 0`,
 
 	`SELECT 'identity' || s.oid, 'name of sequence', s.relname, s.n, format('DO %L', format(
   'BEGIN EXECUTE format(%L, pg_get_serial_sequence(%L, %L), %L); END', 'ALTER SEQUENCE %s RENAME TO %I', s.owning, a.attname,
     s.relname)),
-  NULL, `+alters+`
-FROM `+ownSequences+` JOIN pg_attribute a ON a.attrelid = s.refobjid AND a.attnum = s.refobjsubid
+  NULL, ` + alters + `
+FROM ` + ownSequences + ` JOIN pg_attribute a ON a.attrelid = s.refobjid AND a.attnum = s.refobjsubid
 WHERE s.deptype = 'i' AND s.relname::text <> concat_ws('_', s.bare, a.attname, 'seq')`,
 
 	// The order of the parents matters. If a table below a parent is not copied, the parent has got its rows.
@@ -79,7 +79,7 @@ FROM rel r JOIN pg_inherits i ON i.inhrelid = r.oid WHERE NOT r.relispartition`,
     || x.name || ' '),
   r.holder, jsonb_build_object('then', 'ALTER STATISTICS ' || x.name || ' SET STATISTICS '
     || nullif(to_jsonb(x)->>'stxstattarget', '-1'))
-FROM rel r JOIN `+ownStatistics+` ON x.stxrelid = r.oid`,
+FROM rel r JOIN ` + ownStatistics + ` ON x.stxrelid = r.oid`,
 
 	`SELECT 'comment', 'comment', 'on ' || lower(word) || ' ' || name, n,
   format('COMMENT ON %s %s IS %L', word, name, d.description),
@@ -91,32 +91,32 @@ FROM pg_description d JOIN (
     FROM rel r JOIN pg_attribute a ON a.attrelid = r.oid WHERE r.oid IN (SELECT objoid FROM pg_description WHERE objsubid > 0)
   UNION ALL SELECT 'pg_class'::regclass, t.typrelid, a.attnum, 'COLUMN', format('%s.%I', t.name, a.attname), -1, 'pg_type'
     || t.oid
-    FROM `+ownTypes+` JOIN pg_attribute a ON a.attrelid = t.typrelid
+    FROM ` + ownTypes + ` JOIN pg_attribute a ON a.attrelid = t.typrelid
   UNION ALL SELECT 'pg_class'::regclass, i.indexrelid, 0, 'INDEX', i.indexrelid::regclass::text, r.n, r.holder
     FROM rel r JOIN pg_index i ON i.indrelid = r.oid
-  UNION ALL SELECT 'pg_class'::regclass, s.oid, 0, 'SEQUENCE', s.name, s.n, NULL FROM `+ownSequences+`
+  UNION ALL SELECT 'pg_class'::regclass, s.oid, 0, 'SEQUENCE', s.name, s.n, NULL FROM ` + ownSequences + `
   UNION ALL SELECT k.tableoid, k.oid, 0, 'CONSTRAINT', format('%I ON %s', k.conname, r.name), r.n, r.holder
     FROM rel r JOIN pg_constraint k ON k.conrelid = r.oid
   UNION ALL SELECT k.tableoid, k.oid, 0, 'CONSTRAINT', format('%I ON DOMAIN %s', k.conname, t.name), -1, 'pg_type' || t.oid
-    FROM `+ownTypes+` JOIN pg_constraint k ON k.contypid = t.oid
+    FROM ` + ownTypes + ` JOIN pg_constraint k ON k.contypid = t.oid
   UNION ALL SELECT t.tableoid, t.oid, 0, 'TRIGGER', format('%I ON %s', t.tgname, r.name), r.n, NULL FROM rel r JOIN pg_trigger t
     ON t.tgrelid = r.oid
   UNION ALL SELECT w.tableoid, w.oid, 0, 'RULE', format('%I ON %s', w.rulename, r.name), r.n, NULL FROM rel r JOIN pg_rewrite w
     ON w.ev_class = r.oid
   UNION ALL SELECT p.tableoid, p.oid, 0, 'POLICY', format('%I ON %s', p.polname, r.name), r.n, NULL FROM rel r JOIN pg_policy p
     ON p.polrelid = r.oid
-  UNION ALL SELECT 'pg_statistic_ext'::regclass, x.oid, 0, 'STATISTICS', x.name, r.n, NULL FROM rel r JOIN `+ownStatistics+`
+  UNION ALL SELECT 'pg_statistic_ext'::regclass, x.oid, 0, 'STATISTICS', x.name, r.n, NULL FROM rel r JOIN ` + ownStatistics + `
     ON x.stxrelid = r.oid
-  UNION ALL SELECT 'pg_type'::regclass, t.oid, 0, t.word, t.name, -1, NULL FROM `+ownTypes+`
-  UNION ALL SELECT 'pg_proc'::regclass, p.oid, 0, 'ROUTINE', p.signature, -1, NULL FROM `+routines+`
-  UNION ALL SELECT 'pg_namespace'::regclass, n.oid, 0, 'SCHEMA', quote_ident(n.nspname), -1, NULL FROM `+ownSchemas+`
+  UNION ALL SELECT 'pg_type'::regclass, t.oid, 0, t.word, t.name, -1, NULL FROM ` + ownTypes + `
+  UNION ALL SELECT 'pg_proc'::regclass, p.oid, 0, 'ROUTINE', p.signature, -1, NULL FROM ` + routines + `
+  UNION ALL SELECT 'pg_namespace'::regclass, n.oid, 0, 'SCHEMA', quote_ident(n.nspname), -1, NULL FROM ` + ownSchemas + `
     WHERE NOT n.visible
-  UNION ALL SELECT o.tableoid, o.oid, 0, 'COLLATION', `+collationName+`, -1, NULL FROM pg_collation o
-    WHERE `+ownObject("pg_collation", "o.oid")+`
+  UNION ALL SELECT o.tableoid, o.oid, 0, 'COLLATION', ` + collationName + `, -1, NULL FROM pg_collation o
+    WHERE ` + ownObject("pg_collation", "o.oid") + `
   UNION ALL SELECT classoid, objoid, 0, 'LARGE OBJECT', objoid::text, -1, 'large objects' FROM pg_description
     WHERE classoid = 'pg_largeobject'::regclass
 ) x(class, oid, part, word, name, n, holder) ON (x.class, x.oid, x.part) = (d.classoid, d.objoid, d.objsubid)`,
-)
+}
 
 var ownStatistics = `(SELECT x.*, concat_ws('.', ` + hiddenSchema("x.stxnamespace") + `, quote_ident(x.stxname)) AS name
   FROM pg_statistic_ext x) x`
@@ -159,44 +159,44 @@ func eachLargeObject(statement string) string {
 
 // listAccess has owners and grants. Schemas come first, because a new owner needs privileges in them. Releases differ in
 // the owner of the schema public, and in what it grants to everybody.
-var listAccess = objectQuery(
+var listAccess = []string{
 	`SELECT 'pg_namespace' || n.oid, 'schema', n.nspname, -1,
-  `+access("n.nspowner", "'SCHEMA ' || quote_ident(nullif(n.nspname, 'public'))",
+  ` + access("n.nspowner", "'SCHEMA ' || quote_ident(nullif(n.nspname, 'public'))",
 		"ARRAY(SELECT s FROM unnest("+grants("'n'", "n.nspacl", "n.nspowner", "' ON SCHEMA ' || quote_ident(n.nspname)")+
-			") s WHERE s NOT LIKE '% SCHEMA public TO PUBLIC')")+` FROM `+ownSchemas,
+			") s WHERE s NOT LIKE '% SCHEMA public TO PUBLIC')") + ` FROM ` + ownSchemas,
 
-	`SELECT 'pg_class' || r.oid, 'table', CASE WHEN r.depth > 0 THEN r.name END, r.n, `+access("r.relowner", "'TABLE ' || r.name",
+	`SELECT 'pg_class' || r.oid, 'table', CASE WHEN r.depth > 0 THEN r.name END, r.n, ` + access("r.relowner", "'TABLE ' || r.name",
 		grants("'r'", "r.relacl", "r.relowner", "' ON ' || r.name")+" || ARRAY(SELECT unnest("+
 			grantsWhere("a.attacl", "format(' (%I) ON %s', a.attname, r.name)", "true")+
-			") FROM pg_attribute a WHERE a.attrelid = r.oid AND a.attacl IS NOT NULL AND NOT a.attisdropped)")+` FROM rel r`,
+			") FROM pg_attribute a WHERE a.attrelid = r.oid AND a.attacl IS NOT NULL AND NOT a.attisdropped)") + ` FROM rel r`,
 
 	// The sequence of a column follows the owner of its table.
 	`SELECT 'pg_class' || s.oid, 'sequence', s.name, s.n,
-  `+access("s.relowner", "CASE WHEN s.n < 0 THEN 'SEQUENCE ' || s.name END",
-		grants("'s'", "s.relacl", "s.relowner", "' ON SEQUENCE ' || s.name"))+` FROM `+ownSequences,
+  ` + access("s.relowner", "CASE WHEN s.n < 0 THEN 'SEQUENCE ' || s.name END",
+		grants("'s'", "s.relacl", "s.relowner", "' ON SEQUENCE ' || s.name")) + ` FROM ` + ownSequences,
 
-	`SELECT 'pg_type' || t.oid, 'type', t.name, -1, `+access("t.typowner", "t.word || ' ' || t.name",
-		publicByDefault("'T'", "t.typacl", "t.typowner", "' ON TYPE ' || t.name"))+` FROM `+ownTypes,
+	`SELECT 'pg_type' || t.oid, 'type', t.name, -1, ` + access("t.typowner", "t.word || ' ' || t.name",
+		publicByDefault("'T'", "t.typacl", "t.typowner", "' ON TYPE ' || t.name")) + ` FROM ` + ownTypes,
 
-	`SELECT 'pg_proc' || p.oid, p.kind, p.listed, -1, `+access("p.proowner", "'ROUTINE ' || p.signature",
-		publicByDefault("'f'", "p.proacl", "p.proowner", "' ON ROUTINE ' || p.signature"))+` FROM `+routines,
+	`SELECT 'pg_proc' || p.oid, p.kind, p.listed, -1, ` + access("p.proowner", "'ROUTINE ' || p.signature",
+		publicByDefault("'f'", "p.proacl", "p.proowner", "' ON ROUTINE ' || p.signature")) + ` FROM ` + routines,
 
 	`SELECT 'pg_statistic_ext' || x.oid, 'statistics', x.name, r.n,
-  `+access("x.stxowner", "'STATISTICS ' || x.name", "'{}'::text[]")+`
-FROM rel r JOIN `+ownStatistics+` ON x.stxrelid = r.oid`,
+  ` + access("x.stxowner", "'STATISTICS ' || x.name", "'{}'::text[]") + `
+FROM rel r JOIN ` + ownStatistics + ` ON x.stxrelid = r.oid`,
 
-	`SELECT 'pg_collation' || o.oid, 'collation', `+collationName+`, -1,
-  `+access("o.collowner", "'COLLATION ' || "+collationName, "'{}'::text[]")+`
-FROM pg_collation o WHERE `+ownObject("pg_collation", "o.oid"),
+	`SELECT 'pg_collation' || o.oid, 'collation', ` + collationName + `, -1,
+  ` + access("o.collowner", "'COLLATION ' || "+collationName, "'{}'::text[]") + `
+FROM pg_collation o WHERE ` + ownObject("pg_collation", "o.oid"),
 
 	// Large objects with the same access are one object. Those of the user need no statement.
 	`SELECT 'access', 'access', 'to large objects', -1, NULL, 'large objects',
   jsonb_build_object('access', jsonb_build_object('Grants', jsonb_agg(s)))
-FROM (SELECT `+eachLargeObject("statement")+` FROM (SELECT statement, array_agg(m.oid ORDER BY m.oid) AS ids
+FROM (SELECT ` + eachLargeObject("statement") + ` FROM (SELECT statement, array_agg(m.oid ORDER BY m.oid) AS ids
   FROM pg_largeobject_metadata m,
   unnest(ARRAY(SELECT 'ALTER LARGE OBJECT # OWNER TO ' || m.lomowner::regrole WHERE pg_get_userbyid(m.lomowner) <> current_user)
-    || `+
-		grants("'L'", "m.lomacl", "m.lomowner", "' ON LARGE OBJECT #'")+`) statement GROUP BY 1 ORDER BY 1) x) x(s)
+    || ` +
+		grants("'L'", "m.lomacl", "m.lomowner", "' ON LARGE OBJECT #'") + `) statement GROUP BY 1 ORDER BY 1) x) x(s)
 HAVING count(*) > 0`,
 
 	`SELECT 'access', 'default privileges', NULL, -1, NULL, NULL,
@@ -205,8 +205,8 @@ HAVING count(*) > 0`,
     || nullif(a.defaclnamespace, 0)::regnamespace, s))))
 FROM pg_default_acl a, LATERAL (SELECT CASE a.defaclobjtype WHEN 'r' THEN ' ON TABLES' WHEN 'S' THEN ' ON SEQUENCES'
     WHEN 'f' THEN ' ON FUNCTIONS' WHEN 'T' THEN ' ON TYPES' WHEN 'n' THEN ' ON SCHEMAS' ELSE ' ON LARGE OBJECTS' END) w(objects),
-  unnest(CASE WHEN a.defaclnamespace <> 0 THEN `+grantsWhere("a.defaclacl", "objects", "g.grantee <> a.defaclrole")+`
-    WHEN a.defaclobjtype IN ('f', 'T') THEN `+publicByDefault("a.defaclobjtype", "a.defaclacl", "a.defaclrole", "objects")+`
-    ELSE `+grants("replace(a.defaclobjtype::text, 'S', 's')", "a.defaclacl", "a.defaclrole", "objects")+` END) s
+  unnest(CASE WHEN a.defaclnamespace <> 0 THEN ` + grantsWhere("a.defaclacl", "objects", "g.grantee <> a.defaclrole") + `
+    WHEN a.defaclobjtype IN ('f', 'T') THEN ` + publicByDefault("a.defaclobjtype", "a.defaclacl", "a.defaclrole", "objects") + `
+    ELSE ` + grants("replace(a.defaclobjtype::text, 'S', 's')", "a.defaclacl", "a.defaclrole", "objects") + ` END) s
 HAVING count(*) > 0`,
-)
+}
