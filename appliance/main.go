@@ -4,6 +4,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	_ "time/tzdata" // zones by name on hosts without zone files
 
@@ -15,7 +16,15 @@ import (
 
 func main() {
 	cli.SQLWorker = []string{platform.Executable(), "sql-worker"}
+	stopProfile, err := startProfile()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "error: SEIKAN_CPU_PROFILE must be a writable directory:", err)
+		os.Exit(1)
+	}
 	code := cli.Main(os.Args, os.Stdin, os.Stdout, os.Stderr)
 	cleanup.Wait()
+	if err := stopProfile(); err != nil {
+		fmt.Fprintln(os.Stderr, "warning: the CPU profile is incomplete:", err)
+	}
 	os.Exit(code)
 }
