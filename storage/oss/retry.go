@@ -3,6 +3,7 @@ package oss
 import (
 	"context"
 	"errors"
+	"io"
 
 	sdk "github.com/aliyun/alibabacloud-oss-go-sdk-v2/oss"
 	ossretry "github.com/aliyun/alibabacloud-oss-go-sdk-v2/oss/retry"
@@ -28,6 +29,9 @@ func repeat[Out any](ctx context.Context, s *Store, attempt func() (Out, error))
 
 // withStatus makes the status of an error response known to package transfer.
 func withStatus(err error) error {
+	if errors.As(err, new(*sdk.DeserializationError)) && errors.Is(err, io.EOF) { // a complete body without any XML
+		return errForeign
+	}
 	refused, ok := errors.AsType[*sdk.ServiceError](err)
 	if !ok {
 		return err

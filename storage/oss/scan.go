@@ -2,6 +2,7 @@ package oss
 
 import (
 	"context"
+	"strings"
 
 	sdk "github.com/aliyun/alibabacloud-oss-go-sdk-v2/oss"
 
@@ -56,8 +57,12 @@ func (s *Store) Scan(ctx context.Context, in transfer.Scan, do func([]transfer.E
 
 func (s *Store) listPage(ctx context.Context, request *sdk.ListObjectsV2Request) (*sdk.ListObjectsV2Result, error) {
 	out, err := send(ctx, s, s.client.ListObjectsV2, request)
-	if err == nil && out.Name == nil && !out.IsTruncated && len(out.Contents)+len(out.CommonPrefixes) == 0 {
+	if err != nil {
+		return nil, err
+	}
+	isBlank := out.Name == nil && !out.IsTruncated && len(out.Contents)+len(out.CommonPrefixes) == 0
+	if isBlank && strings.Contains(out.Headers.Get("Content-Type"), "html") {
 		return nil, errForeign // the SDK reads a web page as an empty listing
 	}
-	return out, err
+	return out, nil
 }

@@ -1,6 +1,10 @@
 package oss
 
 import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"testing"
 
 	"seikan/storage"
@@ -26,4 +30,14 @@ func TestWrongResponsesAreRejected(t *testing.T) {
 	storagetest.WrongResponses(t, func(t *testing.T, server string) storage.Store {
 		return openAt(t, map[string]string{keyBucket: "bucket", keyEndpoint: server, keyAccess: "a", keySecret: "s", keyRegion: "r"}, "")
 	})
+}
+
+func TestAListingWithoutXMLIsNotRepeated(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") }))
+	defer server.Close()
+	s := openAt(t, map[string]string{keyBucket: "bucket", keyEndpoint: server.URL, keyAccess: "a", keySecret: "s", keyRegion: "r"}, "")
+	if _, err := s.List(storagetest.Impatient(t.Context()), "", "", 1); !errors.Is(err, errForeign) {
+		t.Errorf("the error is %v, want %v", err, errForeign)
+	}
 }

@@ -145,6 +145,9 @@ func isOutage(err error) bool {
 	if isOfMetadataService(err) {
 		return false
 	}
+	if answer == nil && errors.As(err, new(*smithy.DeserializationError)) { // the SDK drops the status of a container's malformed answer
+		return true
+	}
 	return errors.Is(err, context.DeadlineExceeded) || awsretry.IsErrorRetryables(awsretry.DefaultRetryables).IsErrorRetryable(err).Bool()
 }
 

@@ -146,6 +146,7 @@ func TestOnlyAnOutageOfAServiceIsTransient(t *testing.T) {
 		transient bool
 	}{
 		{Login{Sources: []string{FromEnvironment, FromContainer, FromInstance}}, "AWS_CONTAINER_CREDENTIALS_FULL_URI", 429, true},
+		{Login{}, "AWS_CONTAINER_CREDENTIALS_FULL_URI", 502, true},
 		{Login{}, "AWS_CONTAINER_CREDENTIALS_FULL_URI", 403, false},
 		{Login{Role: "r"}, "AWS_ENDPOINT_URL_STS", 503, true},
 		{Login{Role: "r"}, "AWS_ENDPOINT_URL_STS", unreachable, true},
@@ -154,7 +155,12 @@ func TestOnlyAnOutageOfAServiceIsTransient(t *testing.T) {
 	} {
 		t.Run(fmt.Sprint(c.variable, c.status), func(t *testing.T) {
 			machine(t)
-			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(c.status) }))
+			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				if c.status == http.StatusBadGateway {
+					w.Header().Set("Content-Type", "application/json") // without a body
+				}
+				w.WriteHeader(c.status)
+			}))
 			defer server.Close()
 			if c.status == unreachable {
 				server.Close()
