@@ -48,7 +48,7 @@ func (u uploader) copy(ctx context.Context, from string, to transfer.Target) err
 		return err
 	}
 	to.Writer = fmt.Sprintf("%x", sha256.Sum256([]byte(from+string(*source.ETag))))
-	placeholder := transfer.Target{Key: to.Key, Writer: to.Writer + "-empty"}
+	emptyBlob := transfer.Target{Key: to.Key, Writer: to.Writer + "-empty"}
 	for started := 0; ; {
 		target, err := u.s.properties(ctx, to.Key)
 		isCopy := metadataValue(target.Metadata, writerKey) == to.Writer
@@ -61,13 +61,13 @@ func (u uploader) copy(ctx context.Context, from string, to transfer.Target) err
 		case isCopy && started > 0:
 			failure := fmt.Errorf("the copy of %s did not finish: %s", from, valueOf(target.CopyStatusDescription))
 			return errors.Join(failure, u.s.deleteBlob(ctx, to.Key, ifUnchanged(target.ETag)))
-		case to.Create && target.ETag != nil && !isCopy && metadataValue(target.Metadata, writerKey) != placeholder.Writer:
+		case to.Create && target.ETag != nil && !isCopy && metadataValue(target.Metadata, writerKey) != emptyBlob.Writer:
 			return storage.ErrExist
 		case started == maxCopyStarts:
 			return errors.New("another writer keeps changing the blob")
 		case started > 0 && target.ETag == nil:
 			started++
-			err = u.discardBlocks(ctx, placeholder)
+			err = u.discardBlocks(ctx, emptyBlob)
 		default:
 			started++
 			var finished bool

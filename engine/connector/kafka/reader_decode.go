@@ -132,5 +132,6 @@ func (r *reader) reject(ctx context.Context, a *progress, m *plugin.Message, err
 			Remedy: "correct schema or format; env.dirty instead of format_error_handle_way keeps such messages for review"})
 		return nil
 	}
-	return r.task.Dirty(ctx, plugin.DirtyRow{Raw: slices.Clone(m.Value), Err: err, Table: a.table.schema.Table(), Split: a.split, At: record.Position{Rows: m.Offset}})
+	return r.task.Dirty(ctx, plugin.DirtyRow{Raw: slices.Clone(m.Value), Err: err, Table: a.table.schema.Table(),
+		Split: a.split, At: record.Position{Rows: m.Offset}})
 }

@@ -31,7 +31,7 @@ type column interface {
 	build() arrow.Array
 }
 
-// presized is a column that allocates memory for as many rows as its last batch had, unless it is told a better number.
+// presized is a column that preallocates memory. expect sets the number of rows; the default is that of the last batch.
 type presized interface{ expect(rows int) }
 
 // base is the common part of all columns: a name for messages, the type and the validity bitmap, which is created for

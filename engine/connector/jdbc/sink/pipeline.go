@@ -30,8 +30,8 @@ func (s *session) pipelinedTransaction(ctx context.Context, do func(ctx context.
 	if s.plainCommits == 0 && dialect.Pipelines(s.conn) {
 		s.pipelined = true
 		err := s.transaction(ctx, do)
-		refused, _ := errors.AsType[*dialect.RefusedPipeline](err)
-		if refused != nil && s.long == nil && again != nil && again(refused.Cause) {
+		refused, isRefused := errors.AsType[*dialect.RefusedPipeline](err)
+		if isRefused && s.long == nil && again != nil && again(refused.Cause) {
 			err = s.transaction(ctx, do)
 			s.expectsKeys = false
 		}

@@ -79,7 +79,7 @@ func snappyWords(dst, page []byte) []byte {
 			n += low + 3
 			continue
 		}
-		length := 8 - low // the copy goes on through the repetitions of v
+		length := 8 - low // the match also covers the following values that equal v
 		for ; length <= 56 && at+8 < len(page) && word(at+8) == v; at += 8 {
 			length += 8
 		}
