@@ -8,21 +8,20 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
 	"testing"
 
+	"seikan/appliance/testbed/goflags"
 	"seikan/appliance/testbed/nocloud"
 	"seikan/appliance/testbed/parts"
 )
 
-// Tags are the build tags of the Makefile, so that the build cache can be shared.
-const Tags = "osusergo,netgo,sqlite_omit_load_extension"
-
 var (
-	build          = sync.OnceValues(func() (string, error) { return compile("seikan", Tags) })
-	withFailpoints = sync.OnceValues(func() (string, error) { return compile("seikan-failpoints", Tags+",failpoints") })
+	build          = sync.OnceValues(func() (string, error) { return compile("seikan") })
+	withFailpoints = sync.OnceValues(func() (string, error) { return compile("seikan-failpoints", "failpoints") })
 )
 
 // built lists the directories with built programs.
@@ -60,10 +59,10 @@ func lockProgram(path string) (*os.File, error) {
 	return lock, nil
 }
 
-// goBuild builds the program of a source tree. The Makefile's other flags come from the environment.
-func goBuild(tree, output, tags string, linkerFlags ...string) error {
+// goBuild builds the program of a source tree. Further flags come from the environment.
+func goBuild(tree, output string, flags []string, linkerFlags ...string) error {
 	ldflags := "-ldflags=" + strings.Join(append(linkerFlags, "-s", "-w"), " ")
-	c := exec.Command("go", "build", "-trimpath", "-buildvcs=false", ldflags, "-tags", tags, "-o", output, "seikan/appliance")
+	c := exec.Command("go", slices.Concat([]string{"build", "-buildvcs=false", ldflags, "-o", output}, flags, []string{"seikan/appliance"})...)
 	c.Dir = tree
 	c.Env = append(os.Environ(), "GOGC=400") // the compiler spends less time collecting garbage
 	if out, err := c.CombinedOutput(); err != nil {
@@ -74,13 +73,17 @@ func goBuild(tree, output, tags string, linkerFlags ...string) error {
 
 // buildOncePerRun is goBuild, unless another test package of this run of a stage has done it. Even a build that finds the
 // program up to date reads all of its packages. The caller holds the program's lock.
-func buildOncePerRun(tree, output, tags string) error {
+func buildOncePerRun(tree, output string, tags []string) error {
 	run := os.Getenv(parts.RunVariable)
 	stamp := output + ".run"
 	if last, err := os.ReadFile(stamp); err == nil && run != "" && string(last) == run {
 		return nil
 	}
-	if err := goBuild(tree, output, tags); err != nil {
+	flags := []string{goflags.Tags(tags...)}
+	if os.Getenv(goflags.CoverVariable) != "" {
+		flags = append(flags, "-cover")
+	}
+	if err := goBuild(tree, output, flags); err != nil {
 		return err
 	}
 	return os.WriteFile(stamp, []byte(run), 0o644)
@@ -88,7 +91,7 @@ func buildOncePerRun(tree, output, tags string) error {
 
 // compile builds the program and returns the path of a private copy. The original stays in build/, so that the next test
 // package does not link it again.
-func compile(name, tags string) (string, error) {
+func compile(name string, tags ...string) (string, error) {
 	out, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}").Output()
 	if err != nil {
 		return "", fmt.Errorf("find the module: %w", err)

@@ -22,6 +22,9 @@ const (
 	ExpiredVersion = "0.3.0"
 )
 
+// releaseFlags are those with which the releases were built.
+var releaseFlags = []string{"-trimpath", "-tags=osusergo,netgo,sqlite_omit_load_extension"}
+
 // Releases returns the commits whose programs this run upgrades from, newest first: Previous, and in a release check also
 // the older releases.
 func Releases() []string {
@@ -79,7 +82,7 @@ func BuildAt(top, commit string) (string, error) {
 	}
 	// An interrupted build must not leave a partial program under the final name.
 	partial := kept + ".partial"
-	if err := goBuild(tree, partial, Tags, linkerFlags...); err != nil {
+	if err := goBuild(tree, partial, releaseFlags, linkerFlags...); err != nil {
 		return "", err
 	}
 	return kept, os.Rename(partial, kept)

@@ -31,9 +31,6 @@ type Shell struct {
 	readsTo string // the target of all calls of Reads, because a new one would get all rows again
 }
 
-// Tags are the build tags of the program under test.
-const Tags = testbed.Tags + ",failpoints"
-
 // lifetime ends a background command that a test waits for without Wait. It is longer than any single wait of that test.
 const lifetime = 3 * wait.Timeout
 

@@ -1,8 +1,9 @@
-// Stage runs one stage of the Go tests: it starts the stage's servers on private ports, runs its tests, and removes the servers.
+// Stage runs stages of the Go tests: it starts a stage's servers on private ports, runs its tests, and removes the servers.
 //
-//	stage NAME [go test flags]   run a stage; a -run flag replaces the selection by build tag
-//	stage -install               install the servers of all stages
-//	stage -tags                  print the build tags of all stages
+//	stage [NAME...] [./PACKAGE...] [go test flags]   run stages, by default unit and program; -run replaces the selection by build tag
+//	stage -cover ...                                 the same, and merge their statement coverage into build/cover/cover.out
+//	stage -install                                   install the servers of all stages
+//	stage -tags                                      print the build tags of all stages
 //
 // If SEIKAN_RERUNS names a file, a test whose only failure is a timeout or a server that did not start runs once more, and is
 // added to that file. The duration of each test is in build/tests/NAME.tsv.
@@ -49,12 +50,45 @@ func dispatch(ctx context.Context, args []string) error {
 	case slices.Equal(args, []string{"-install"}):
 		return install()
 	case slices.Equal(args, []string{"-tags"}):
-		fmt.Println(strings.Join(slices.DeleteFunc(names, func(name string) bool { return stages[name].packages != nil }), ","))
+		fmt.Println(strings.Join(slices.DeleteFunc(names, func(name string) bool { return !stages[name].tagged() }), ","))
 		return nil
-	case len(args) == 0 || !slices.Contains(names, args[0]):
-		return fmt.Errorf("name one of the stages %s", strings.Join(names, ", "))
 	}
-	return run(ctx, args[0], args[1:])
+	run := request.runAll
+	if len(args) > 0 && args[0] == "-cover" {
+		run, args = request.cover, args[1:]
+	}
+	r, err := parseRequest(args, names)
+	if err != nil {
+		return err
+	}
+	return run(r, ctx)
+}
+
+// request says which tests to run.
+type request struct {
+	stages, patterns, flags []string
+	counters                string // the directory for coverage counters, if any
+}
+
+func parseRequest(args, names []string) (r request, err error) {
+	for ; len(args) > 0 && !strings.HasPrefix(args[0], "-"); args = args[1:] {
+		switch {
+		case strings.HasPrefix(args[0], "./"):
+			r.patterns = append(r.patterns, args[0])
+		case slices.Contains(names, args[0]):
+			r.stages = append(r.stages, args[0])
+		default:
+			return r, fmt.Errorf("unknown stage %s; the stages are %s", args[0], strings.Join(names, ", "))
+		}
+	}
+	r.flags = args
+	if r.stages == nil {
+		r.stages = goOnly
+	}
+	if r.patterns == nil {
+		r.patterns = []string{"./..."}
+	}
+	return r, nil
 }
 
 // needs returns the servers of a stage.
@@ -79,9 +113,23 @@ func install() error {
 	return errors.Join(err, servers.Close())
 }
 
-func run(ctx context.Context, name string, flags []string) (err error) {
+// runAll runs one stage after the other, even if one fails.
+func (r request) runAll(ctx context.Context) (err error) {
+	for _, name := range r.stages {
+		if ctx.Err() != nil {
+			return errors.Join(err, ctx.Err())
+		}
+		err = errors.Join(err, r.run(ctx, name))
+	}
+	return err
+}
+
+func (r request) run(ctx context.Context, name string) (err error) {
 	s := stages[name]
-	rounds, err := s.plan(name)
+	if r.counters != "" {
+		s.raced = nil // the race detector needs atomic counters, which do not merge with the others
+	}
+	rounds, err := s.plan(name, r.patterns)
 	if err != nil {
 		return err
 	}
@@ -107,7 +155,8 @@ func run(ctx context.Context, name string, flags []string) (err error) {
 		errs := make([]error, len(invocations))
 		var running sync.WaitGroup
 		for i, in := range invocations {
-			in.flags, in.env = slices.Concat(in.flags, flags), env
+			in.flags, in.env = slices.Concat(in.flags, r.flags), env
+			in.lazyCollector, in.counters = s.lazyCollector, r.counters
 			running.Go(func() { ran[i], errs[i] = in.runAndRerun(ctx) })
 		}
 		running.Wait()

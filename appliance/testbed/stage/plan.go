@@ -5,15 +5,16 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
-)
 
-// buildTags are those of the Makefile, so that the build cache is shared.
-const buildTags = "osusergo,netgo,sqlite_omit_load_extension"
+	"seikan/appliance/testbed/goflags"
+)
 
 // raceFlags leave SQLite, C translated to Go, without instrumentation, which makes it several times slower to compile and to run.
 // Its memory is outside Go's heap, where the detector sees nothing. The driver above it is instrumented.
@@ -21,15 +22,17 @@ var raceFlags = []string{"-race", "-gcflags=modernc.org/...=-dwarf=false -race=f
 
 // plan returns the go test commands of a stage, in rounds whose commands run at the same time: one with the race detector and one
 // without, then one for the packages that run alone. Commands without packages are left out.
-func (s stage) plan(name string) (rounds [][]invocation, err error) {
-	flags := []string{"-tags=" + buildTags, "-p=2", "-parallel=4"}
-	packages := s.packages
-	if packages == nil {
-		var tests []string
-		if packages, tests, err = tagged(name); err != nil {
-			return nil, err
-		}
-		flags = append(flags, "-tags="+buildTags+","+name, "-count=1", "-run=^("+strings.Join(tests, "|")+")$")
+func (s stage) plan(name string, patterns []string) (rounds [][]invocation, err error) {
+	packages, tests, err := s.choose(name, patterns)
+	if err != nil {
+		return nil, err
+	}
+	if len(packages) == 0 {
+		return nil, fmt.Errorf("the stage %s has no test in %s", name, strings.Join(patterns, " "))
+	}
+	flags := []string{"-p=2", "-parallel=4"}
+	if s.tagged() {
+		flags = append(flags, goflags.Tags(name), "-count=1", "-run=^("+strings.Join(tests, "|")+")$")
 	}
 	plain := invocation{flags: slices.Concat(flags, s.flags)}
 	raced := invocation{flags: slices.Concat(flags, s.flags, raceFlags)}
@@ -50,42 +53,52 @@ func (s stage) plan(name string) (rounds [][]invocation, err error) {
 	return rounds, nil
 }
 
-// tagged returns the tests that are compiled only with a build tag, and their packages.
-func tagged(tag string) (packages, tests []string, err error) {
-	without, err := testFiles(buildTags)
+// choose returns the packages of a stage that match patterns and, if it has a build tag, the tests that need the tag.
+// Packages without tests are left out, because go test would compile them, and link those that have helpers for tests.
+func (s stage) choose(name string, patterns []string) (packages, tests []string, err error) {
+	untagged, err := testFiles(patterns)
 	if err != nil {
 		return nil, nil, err
 	}
-	with, err := testFiles(buildTags + "," + tag)
-	if err != nil {
-		return nil, nil, err
-	}
-	for file, pkg := range with {
-		if without[file] != "" {
-			continue
+	if s.tagged() {
+		files, err := testFiles(patterns, name)
+		if err != nil {
+			return nil, nil, err
 		}
+		maps.DeleteFunc(files, func(file, _ string) bool { return untagged[file] != "" })
+		return testsIn(files)
+	}
+	tested, _, err := testsIn(untagged)
+	if s.allBut != nil {
+		return slices.DeleteFunc(tested, func(p string) bool { return slices.Contains(s.allBut, p) }), nil, err
+	}
+	return slices.DeleteFunc(slices.Clone(s.packages), func(p string) bool { return !slices.Contains(tested, p) }), nil, err
+}
+
+// testsIn returns the tests of some files, and the packages that have any.
+func testsIn(files map[string]string) (packages, tests []string, err error) {
+	test := regexp.MustCompile(`^(Test|Fuzz|Example)`)
+	for file, pkg := range files {
 		parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.SkipObjectResolution)
 		if err != nil {
 			return nil, nil, err
 		}
 		for _, d := range parsed.Decls {
-			if f, ok := d.(*ast.FuncDecl); ok && f.Recv == nil && f.Name.Name != "TestMain" && (strings.HasPrefix(f.Name.Name, "Test") || strings.HasPrefix(f.Name.Name, "Fuzz")) {
+			if f, ok := d.(*ast.FuncDecl); ok && f.Recv == nil && f.Name.Name != "TestMain" && test.MatchString(f.Name.Name) {
 				packages = append(packages, pkg)
 				tests = append(tests, f.Name.Name)
 			}
 		}
-	}
-	if tests == nil {
-		return nil, nil, fmt.Errorf("no test has the build tag %s", tag)
 	}
 	slices.Sort(packages)
 	slices.Sort(tests)
 	return slices.Compact(packages), slices.Compact(tests), nil
 }
 
-// testFiles returns the import path of the package of each test file that is compiled with some build tags.
-func testFiles(tags string) (map[string]string, error) {
-	list := exec.Command("go", "list", "-find", "-tags="+tags, "-f", `{{.ImportPath}}	{{.Dir}}	{{join .TestGoFiles " "}} {{join .XTestGoFiles " "}}`, "./...")
+// testFiles returns the package, as ./PATH, of each test file that is compiled with some build tags.
+func testFiles(patterns []string, tags ...string) (map[string]string, error) {
+	const format = `{{.ImportPath}}	{{.Dir}}	{{join .TestGoFiles " "}} {{join .XTestGoFiles " "}}`
+	list := exec.Command("go", append([]string{"list", "-find", goflags.Tags(tags...), "-f", format}, patterns...)...)
 	list.Stderr = os.Stderr
 	out, err := list.Output()
 	if err != nil {
@@ -95,7 +108,7 @@ func testFiles(tags string) (map[string]string, error) {
 	for line := range strings.Lines(string(out)) {
 		fields := strings.Split(line, "\t")
 		for name := range strings.FieldsSeq(fields[2]) {
-			files[filepath.Join(fields[1], name)] = fields[0]
+			files[filepath.Join(fields[1], name)] = strings.Replace(fields[0], "seikan/", "./", 1)
 		}
 	}
 	return files, nil

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"syscall"
 
+	"seikan/appliance/testbed/goflags"
 	"seikan/appliance/testbed/seeds"
 )
 
@@ -18,6 +19,22 @@ var rerunLog = os.Getenv("SEIKAN_RERUNS")
 // invocation is one go test command.
 type invocation struct {
 	flags, packages, env []string
+	lazyCollector        bool
+	counters             string // the directory for coverage counters, if any
+}
+
+// arguments returns those of go test that differ between invocations.
+func (in invocation) arguments() []string {
+	wrapper := "-exec=env"
+	if !in.lazyCollector {
+		wrapper += " -u GOGC"
+	}
+	if in.counters == "" {
+		return slices.Concat([]string{wrapper}, in.flags, in.packages)
+	}
+	// go test gives tests and their child processes a directory of its own, which it deletes.
+	wrapper += " " + goflags.CoverVariable + "=1 'GOCOVERDIR=" + in.counters + "'"
+	return slices.Concat([]string{wrapper, "-count=1", "-coverpkg=seikan/..."}, in.flags, in.packages, []string{"-args", "-test.gocoverdir=" + in.counters})
 }
 
 // run prints the result of each package and the output of failed tests. err is not nil if go test has failed.
@@ -27,10 +44,8 @@ func (in invocation) run(ctx context.Context) (results, error) {
 		minutes = 60
 	}
 	timeout := fmt.Sprintf("-timeout=%dm", seeds.Count(minutes, 300))
-	// The compiler spends less time collecting garbage. Tests that measure memory need the default.
-	command := []string{"test", "-json", "-vet=off", "-exec=env -u GOGC", timeout}
-	c := exec.CommandContext(ctx, "go", slices.Concat(command, in.flags, in.packages)...)
-	c.Env = append(slices.Clone(in.env), "GOGC=400")
+	c := exec.CommandContext(ctx, "go", append([]string{"test", "-json", "-vet=off", timeout}, in.arguments()...)...)
+	c.Env = append(slices.Clone(in.env), "GOGC=400") // the compiler spends less time collecting garbage
 	c.Stderr = os.Stderr
 	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) } // with the nodes that tests have started
@@ -58,7 +73,9 @@ func (in invocation) runAndRerun(ctx context.Context) (results, error) {
 	err = nil
 	for _, test := range again {
 		fmt.Printf("\n=== once more: %s %s\n", test.pkg, test.name)
-		one := invocation{slices.Concat(in.flags, []string{"-count=1", "-run=^" + test.name + "$"}), []string{test.pkg}, in.env}
+		one := in
+		one.flags = slices.Concat(in.flags, []string{"-count=1", "-run=^" + test.name + "$"})
+		one.packages = []string{test.pkg}
 		_, runErr := one.run(ctx)
 		if runErr == nil {
 			test.action = "pass"

@@ -4,8 +4,10 @@ import "seikan/appliance/testbed/seeds"
 
 // stage is a group of Go tests that run together, with the servers that they need.
 type stage struct {
-	// packages are tested as a whole. If there are none, the stage runs the tests whose files have its name as a build tag.
+	// packages are tested as a whole, and start in this order.
 	packages []string
+	// allBut selects all packages except these.
+	allBut []string
 	// raced are the prefixes of the packages that run with the race detector.
 	raced []string
 	// unraced are exceptions to raced: packages whose concurrent code runs with the detector in another package.
@@ -17,7 +19,19 @@ type stage struct {
 	// own are parts that tests start themselves, and whose installation takes long.
 	own   []string
 	flags []string // of go test
+	// lazyCollector saves CPU time in tests with small heaps. It is not for stages that measure peak memory or start the program.
+	lazyCollector bool
 }
+
+// tagged reports whether the stage runs the tests whose files have its name as a build tag, instead of whole packages.
+func (s stage) tagged() bool { return s.packages == nil && s.allBut == nil }
+
+// assembled are the packages that test the program, its nodes and its packaging as a whole, the slowest first.
+var assembled = []string{"./appliance/node", "./appliance/cli", "./appliance/builtin", "./web", "./appliance/testbed/roundtrip", "./appliance/history",
+	"./packaging/test", "./packaging/sbom", "./appliance/local", "./appliance/testbed/pushdown"}
+
+// goOnly are the stages that together have all tests without a build tag.
+var goOnly = []string{"unit", "program"}
 
 // connectors have the sources and sinks, whose readers and writers run concurrently. The race detector makes their tests several
 // times as expensive, so only a release check uses it with servers.
@@ -30,7 +44,8 @@ var objectStores = []string{"seikan/engine/connector/cosfile", "seikan/engine/co
 
 // stages by name. Many tests wait for other processes, so more of them run at a time than there are processors.
 var stages = map[string]stage{
-	"unit": {packages: []string{"./..."}, flags: []string{"-p=3"}},
+	"unit":    {allBut: assembled, flags: []string{"-p=3"}, lazyCollector: true},
+	"program": {packages: assembled, flags: []string{"-p=3"}},
 	// With several processors, the race runtime of Go 1.26 can crash in a synctest bubble. One is enough to find races, because
 	// the detector orders accesses by synchronization and not by time.
 	"race": {raced: []string{"seikan/"}, flags: []string{"-short", "-cpu=1"}, packages: []string{"./engine/runtime/task", "./engine/runtime/worker", "./engine/runtime/master", "./engine/runtime/checkpoint",

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/contract"
+	"seikan/appliance/testbed/goflags"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/ports"
 	"seikan/appliance/testbed/seeds"
@@ -99,7 +100,7 @@ func TestTheContractCatchesBrokenSinks(t *testing.T) {
 	seeds.Variation(t) // it builds another program, and tests the contract instead of a connector
 	s, _ := single(t)
 	program := filepath.Join(t.TempDir(), "seikan")
-	if _, err := contract.Client("go", "build", "-trimpath", "-ldflags=-s -w", "-tags", contract.Tags, "-o", program, "seikan/appliance/testbed/contract/broken"); err != nil {
+	if _, err := contract.Client("go", "build", "-ldflags=-s -w", goflags.Tags("failpoints"), "-o", program, "seikan/appliance/testbed/contract/broken"); err != nil {
 		t.Fatal(err)
 	}
 	for _, broken := range []struct{ fault, check, violation string }{
