@@ -29,9 +29,12 @@ import (
 //   - A warning that an option has no effect must be true: nothing else may change.
 //   - Options of file formats are tried with CSV, and in a release check with every format, whether it has them or not.
 //   - Options that plugins share with their code are tried with one of them: see trial.like.
+//
+// If new options or jobs have made the test slow, run it with -update: see shortcuts.
 func TestEveryOptionCounts(t *testing.T) {
 	t.Parallel()
 	keepClock(t)
+	known := loadShortcuts(t)
 	for _, spec := range append(plugin.Specs(""), plan.EnvSpec) {
 		name := spec.Kind + " " + spec.Name
 		if spec == plan.EnvSpec {
@@ -45,13 +48,15 @@ func TestEveryOptionCounts(t *testing.T) {
 			all = all[1:2] // of the file formats, csv
 		}
 		for _, trial := range all {
-			t.Run(strings.TrimSpace(name+" "+trial.variant), func(t *testing.T) {
+			title := strings.TrimSpace(name + " " + trial.variant)
+			t.Run(title, func(t *testing.T) {
 				t.Parallel()
 				dir := memoryDir(t)
 				synctest.Test(t, func(t *testing.T) {
 					l := newLaboratory(t, dir)
 					defer l.close()
-					e := experiment{t: t, laboratory: l, spec: spec, files: filepath.Join(dir, "files"), tried: map[string]bool{}}
+					e := experiment{t: t, laboratory: l, title: title, shortcuts: known, spec: spec,
+						files: filepath.Join(dir, "files"), tried: map[string]bool{}}
 					for _, like := range trial.like {
 						kind, name, _ := strings.Cut(like, " ")
 						e.skip(plugin.FindSpec(kind, name).Options)
@@ -78,11 +83,13 @@ func optionsOfTheEngine(spec *option.Spec) []option.Option {
 // experiment tries the options of one spec.
 type experiment struct {
 	*laboratory
-	t     *testing.T
-	spec  *option.Spec
-	files string // what the jobs find in ${dir}
-	jobs  []control
-	tried map[string]bool // by key and text
+	t         *testing.T
+	title     string // of the trial
+	shortcuts *shortcuts
+	spec      *option.Spec
+	files     string // what the jobs find in ${dir}
+	jobs      []control
+	tried     map[string]bool // by key and text
 }
 
 // control is a job and its outcome without the option that is tried.
@@ -146,13 +153,17 @@ func (e *experiment) option(o *option.Option, path []string) {
 	name := strings.Join(append(slices.Clone(path), o.Key), ".")
 	var silent []string
 	warned := false
-	for _, c := range e.jobs {
+	first := e.shortcuts.job(e.title, name)
+	for i := range e.jobs {
+		index := (first + i) % len(e.jobs)
+		c := e.jobs[index]
 		if blockOf(c.root, e.spec, path) == nil {
 			continue
 		}
 		effect, tried := e.try(c, o, name, path)
 		switch effect {
 		case changed:
+			e.shortcuts.record(e.title, name, index)
 			return
 		case warning:
 			warned = true

@@ -142,7 +142,7 @@ type exchange struct {
 func TestTheConsoleAPIIsAsDocumented(t *testing.T) {
 	c := newConsoleTest(t)
 	runs := c.submit(`env { job.name = orders, job.mode = STREAMING, checkpoint.interval = 300 }
-		source { FakeSource { row.num = 1000000, split.num = 100000, split.read-interval = 10, schema { table = shop.orders, fields { id = bigint } } } }
+		source { FakeSource { row.num = 200000, split.num = 20000, split.read-interval = 20, schema { table = shop.orders, fields { id = bigint } } } }
 		sink { Assert { rules { row_rules = [ { rule_type = MIN_ROW, rule_value = 0 } ] } } }`, state.Running)
 	ended := c.submit(`env { job.name = export }
 		source { FakeSource { row.num = 5, schema { fields { id = bigint } } } }

@@ -97,7 +97,7 @@ func TestWhatTheConsoleSaysAboutAnActionIsWhatHappens(t *testing.T) {
 	c := newConsoleTest(t)
 	c.signIn()
 	id := c.submit(`env { job.name = orders, job.mode = STREAMING, checkpoint.interval = 100 }
-		source { FakeSource { row.num = 1000000, split.num = 100000, split.read-interval = 10, schema { fields { id = bigint } } } }
+		source { FakeSource { row.num = 200000, split.num = 20000, split.read-interval = 20, schema { fields { id = bigint } } } }
 		sink { LocalFile { path = "`+t.TempDir()+`", file_format_type = text } }`, state.Running)
 	checkpoints := func(n int) func() bool { return func() bool { return len(c.completed(id)) >= n } }
 	wait.For(c.t, "checkpoints", checkpoints(3))

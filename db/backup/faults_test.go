@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	testseeds "seikan/appliance/testbed/seeds"
 	"seikan/storage"
 	"seikan/storage/faulty"
 )
@@ -18,7 +19,8 @@ func TestRestoredStateIsAlwaysConsistent(t *testing.T) {
 	made := 0
 	failed := 0
 	restored := 0
-	for seed := range uint64(100) {
+	count := testseeds.Of(30, 100)
+	for seed := range uint64(count) {
 		m, f, r := oneSeed(t, seed)
 		made = made + m
 		failed = failed + f
@@ -27,7 +29,7 @@ func TestRestoredStateIsAlwaysConsistent(t *testing.T) {
 			t.Fatalf("seed %d", seed)
 		}
 	}
-	if made < 300 || failed < 150 || restored < 100 {
+	if made < 3*count || failed < 3*count/2 || restored < count {
 		t.Errorf("%d made, %d failed, %d restored: the faults are not well dosed", made, failed, restored)
 	}
 }

@@ -10,25 +10,25 @@ import (
 	"sync"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/db"
 	"seikan/db/dbtest"
 	"seikan/db/local"
 )
 
-var storySeeds = flag.Uint64("seeds", 500, "how many seeds the story of lost answers runs with")
+var storySeeds = flag.Uint64("seeds", uint64(seeds.Of(150, 500)), "how many seeds the story of lost answers runs with")
 
 // Responses get lost in every way. What the caller was told and what is stored must still agree,
 // and each operation must have taken effect once.
 func TestOperationsTakeEffectOnceDespiteLostResponses(t *testing.T) {
 	t.Parallel()
-	seeds := *storySeeds
 	var wg sync.WaitGroup
 	faults := make([]map[string]int, 2)
 	for w := range uint64(2) {
 		store := newStore(t)
 		faults[w] = map[string]int{}
 		wg.Go(func() {
-			for seed := w; seed < seeds && !t.Failed(); seed += 2 {
+			for seed := w; seed < *storySeeds && !t.Failed(); seed += 2 {
 				flaky := dbtest.NewFlaky(store, seed)
 				if err := story(t.Context(), flaky, store, seed); err != nil {
 					t.Errorf("seed %d: %v", seed, err)

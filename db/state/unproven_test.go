@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/db"
 	"seikan/db/dbtest"
 )
@@ -48,7 +49,7 @@ func TestStaleRowsOfReplacedLeaderAreNotUsed(t *testing.T) {
 	t.Parallel()
 	store, old := newStore(t), newStore(t)
 	r := &replaced{Store: store, old: old}
-	for seed := range uint64(100) {
+	for seed := range uint64(seeds.Of(30, 100)) {
 		r.rng = rand.New(rand.NewPCG(seed, 3))
 		if err := story(t.Context(), dbtest.NewFlaky(r, seed), store, seed); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)

@@ -100,7 +100,8 @@ func TestTheContractCatchesBrokenSinks(t *testing.T) {
 	seeds.Variation(t) // it builds another program, and tests the contract instead of a connector
 	s, _ := single(t)
 	program := filepath.Join(t.TempDir(), "seikan")
-	if _, err := contract.Client("go", "build", "-ldflags=-s -w", goflags.Tags("failpoints"), "-o", program, "seikan/appliance/testbed/contract/broken"); err != nil {
+	const source = "seikan/appliance/testbed/contract/broken"
+	if _, err := contract.Client("go", "build", "-ldflags=-s -w", goflags.Tags("failpoints"), "-o", program, source); err != nil {
 		t.Fatal(err)
 	}
 	for _, broken := range []struct{ fault, check, violation string }{

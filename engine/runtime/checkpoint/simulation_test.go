@@ -400,7 +400,7 @@ func simulate(seed uint64, m mutant) (problem string, log []string) {
 // TestEveryRowIsVisibleOnceUnderFaults (P1, P2). A seed that is replayed logs its events.
 func TestEveryRowIsVisibleOnceUnderFaults(t *testing.T) {
 	t.Parallel()
-	usual := 400
+	usual := seeds.Of(200, 400)
 	if testing.Short() {
 		usual = seeds.Of(25, 100)
 	}

@@ -172,7 +172,7 @@ func (w *world) judgeBalance() {
 
 func TestRebalancingEndsAndKeepsTheInvariants(t *testing.T) {
 	t.Parallel()
-	usual := 48
+	usual := seeds.Of(16, 48)
 	if testing.Short() {
 		usual = seeds.Of(2, 8)
 	}

@@ -190,7 +190,7 @@ func TestJobsFinishInACrowd(t *testing.T) {
 		"connections with limits": newLimitedWorld,
 	} {
 		t.Run(name, func(t *testing.T) {
-			for _, seed := range seeds.List(t, 4, 1000) {
+			for _, seed := range seeds.List(t, seeds.Of(2, 4), 1000) {
 				w := newWorld(seed, mutantNone)
 				if seeds.Replaying() {
 					w.trace = t.Logf

@@ -106,7 +106,7 @@ func (w *world) runSchedule() (problem string) {
 // TestScheduledJobsStartOnceUnderFaults: whoever is master, and whatever becomes of its writes.
 func TestScheduledJobsStartOnceUnderFaults(t *testing.T) {
 	t.Parallel()
-	usual := 300
+	usual := seeds.Of(100, 300)
 	if testing.Short() {
 		usual = seeds.Of(15, 50)
 	}

@@ -11,7 +11,7 @@ import (
 // TestInvariantsHoldUnderFaults (P1 to P5). A seed that is replayed logs its events, and runs the mutant in SEIKAN_SIM_MUTANT.
 func TestInvariantsHoldUnderFaults(t *testing.T) {
 	t.Parallel()
-	usual := 1000
+	usual := seeds.Of(300, 1000)
 	if testing.Short() {
 		usual = seeds.Of(50, 200)
 	}

@@ -230,7 +230,7 @@ func TestCopyIsEqual(t *testing.T) {
 	t.Parallel()
 	for _, g := range guarantees {
 		t.Run(fmt.Sprint(g), func(t *testing.T) {
-			seeds.Each(t, seedCount(6), 600, func(t *testing.T, seed uint64) {
+			seeds.Each(t, seedCount(seeds.Of(3, 6)), 600, func(t *testing.T, seed uint64) {
 				synctest.Test(t, func(t *testing.T) {
 					if wrong := newCopying(t, seed, g).run(); len(wrong) > 0 {
 						t.Errorf("%d problems, such as %s", len(wrong), wrong[0])
