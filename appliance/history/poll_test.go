@@ -143,7 +143,7 @@ func TestIncarnationsOfEarlierReleasesKeepTheirNumbers(t *testing.T) {
 	c.past.audited("a")
 	c.past.restore("second")
 	c.past.audited("b")
-	if _, err := c.past.store.Write(t.Context(), db.S("DROP TABLE incarnation_start")); err != nil {
+	if _, err := c.past.store.Write(t.Context(), db.S("DELETE FROM incarnation_start")); err != nil {
 		t.Fatal(err)
 	}
 	c.pass()

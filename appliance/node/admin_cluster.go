@@ -213,10 +213,7 @@ func (c *clusterAPI) removeNode(ctx context.Context, q api.NodeRequest) (api.Emp
 
 // retireNode ends the wait of jobs for a node, given by its ID or its address, that has been removed. The master ignores this for a member.
 func (c *clusterAPI) retireNode(ctx context.Context, q api.NodeRequest) error {
-	if err := c.jobs.RetireNode(ctx, q.Node); !errors.Is(err, state.ErrUpgrading) { // until then, no job is bound to a node
-		return err
-	}
-	return nil
+	return c.jobs.RetireNode(ctx, q.Node)
 }
 
 // transfer hands leadership to the given node, or to any voter if none is given.

@@ -27,7 +27,7 @@ type Acceptance struct {
 	JobID, Code, Table string
 }
 
-// AcceptDifference stores and audits an acceptance. It returns ErrUpgrading until the schema has accepted differences.
+// AcceptDifference stores and audits an acceptance.
 func (j *Jobs) AcceptDifference(ctx context.Context, a Acceptance) error {
 	by, _ := ActorOf(ctx)
 	action := DifferenceReopened
@@ -39,9 +39,6 @@ func (j *Jobs) AcceptDifference(ctx context.Context, a Acceptance) error {
 	forgetExpired := db.S(`DELETE FROM accepted_difference
 		WHERE owner <> ? AND owner NOT IN (SELECT id FROM job) AND owner NOT IN (SELECT name FROM schedule)`, a.Owner)
 	return j.do(ctx, "accept a difference of "+a.Owner, func() ([]db.Statement, error) {
-		if _, err := j.query(ctx, "SELECT 1 FROM accepted_difference LIMIT 0"); err != nil {
-			return nil, err
-		}
 		event := j.audit(action, a.JobID, AuditDetail{Actor: by, Data: a.Code, Table: a.Table})
 		return []db.Statement{forgetExpired, change, event}, nil
 	})

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
 	"strings"
 	"time"
 
@@ -82,13 +81,9 @@ func scanAlert(r *row) Alert {
 
 // Alerts returns the alerts that are firing and a number of resolved ones, the newest first.
 func (j *Jobs) Alerts(ctx context.Context, resolved int) ([]Alert, error) {
-	const query = `SELECT id, rule, kind, subject, job_id, cause, progress, fired_ms, resolved_ms, %s FROM alert
+	const query = `SELECT id, rule, kind, subject, job_id, cause, progress, fired_ms, resolved_ms, detail FROM alert
 		WHERE resolved_ms IS NULL OR id IN (SELECT id FROM alert ORDER BY resolved_ms DESC LIMIT ?) ORDER BY fired_ms DESC, id`
-	alerts, err := list(ctx, j, scanAlert, fmt.Sprintf(query, "detail"), int64(resolved))
-	if lacksColumn(err) {
-		return list(ctx, j, scanAlert, fmt.Sprintf(query, "''"), int64(resolved))
-	}
-	return alerts, err
+	return list(ctx, j, scanAlert, query, int64(resolved))
 }
 
 // AlertCursor is how far the rules have been applied to the events.
@@ -135,14 +130,10 @@ func (j *Jobs) RecordAlerts(ctx context.Context, c AlertCursor, alerts []Alert, 
 		if a.ResolvedMS != 0 {
 			event = j.event(a.JobID, AlertResolvedKind, a.Rule+": "+a.Subject, "")
 		}
-		out = append(out, event, db.S("INSERT OR REPLACE INTO alert(id, rule, kind, subject, job_id, cause, progress, fired_ms, resolved_ms) VALUES (?, ?, ?, ?, ?, ?, ?, ?, nullif(?, 0))",
-			a.ID, a.Rule, a.Kind, a.Subject, a.JobID, a.Cause, a.Progress, a.FiredMS, a.ResolvedMS))
+		out = append(out, event, db.S(`INSERT OR REPLACE INTO alert(id, rule, kind, subject, job_id, cause, progress, fired_ms, resolved_ms, detail)
+			VALUES (?, ?, ?, ?, ?, ?, ?, ?, nullif(?, 0), ?)`,
+			a.ID, a.Rule, a.Kind, a.Subject, a.JobID, a.Cause, a.Progress, a.FiredMS, a.ResolvedMS, detailOf(alertDetail{a.CauseParts, a.Awaits})))
 	}
-	details, err := j.keepAlertDetails(ctx, alerts)
-	if err != nil {
-		return err
-	}
-	out = append(out, details...)
 	for _, m := range messages {
 		out = append(out, db.S("INSERT INTO alert_message(id, channel, body, queued_ms) SELECT ?, name, ?, ? FROM alert_channel WHERE name = ?", m.ID, m.Body, ms(j.now()), m.Channel))
 	}
@@ -155,21 +146,6 @@ func (j *Jobs) RecordAlerts(ctx context.Context, c AlertCursor, alerts []Alert, 
 		}
 		return out, err
 	})
-}
-
-// keepAlertDetails returns the statements that add the details to stored alerts. Without the column, nothing is stored.
-func (j *Jobs) keepAlertDetails(ctx context.Context, alerts []Alert) (out []db.Statement, _ error) {
-	if len(alerts) == 0 {
-		return nil, nil
-	}
-	_, err := j.query(db.Stale(ctx), "SELECT detail FROM alert LIMIT 0")
-	if lacksColumn(err) {
-		return nil, nil
-	}
-	for _, a := range alerts {
-		out = append(out, db.S("UPDATE alert SET detail = ? WHERE id = ?", detailOf(alertDetail{a.CauseParts, a.Awaits}), a.ID))
-	}
-	return out, err
 }
 
 // NextAlertMessage returns the oldest undelivered message of a channel, or ErrNotFound.

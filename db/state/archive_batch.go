@@ -136,11 +136,7 @@ func (j *Jobs) DropBatch(ctx context.Context, b Batch) error {
 		if now.Rows != b.Rows {
 			return nil, fmt.Errorf("%w: batch %s has %d rows, not %d", ErrConflict, b.ID, now.Rows, b.Rows)
 		}
-		reports, err := j.dropReports(ctx, b)
-		if err != nil {
-			return nil, err
-		}
-		out := append(db.Guard("(SELECT count(*) FROM "+table+" WHERE batch = ?) = ?", b.ID, b.Rows), reports...)
+		out := append(db.Guard("(SELECT count(*) FROM "+table+" WHERE batch = ?) = ?", b.ID, b.Rows), dropReports(b)...)
 		return append(out, db.S("DELETE FROM "+table+" WHERE batch = ?", b.ID)), nil
 	})
 }

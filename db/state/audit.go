@@ -186,9 +186,6 @@ func (j *Jobs) audit(action, jobID string, d AuditDetail) db.Statement {
 func (j *Jobs) writeNamed(ctx context.Context, action, name string, decide func() ([]db.Statement, error)) error {
 	by, _ := ActorOf(ctx)
 	return j.do(ctx, "change "+name, func() ([]db.Statement, error) {
-		if _, err := j.query(ctx, hasSavedJobs); err != nil {
-			return nil, err
-		}
 		statements, err := decide()
 		return append(statements, j.audit(action, "", AuditDetail{Actor: by, Data: name})), err
 	})

@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"seikan/db"
@@ -75,9 +74,6 @@ type AuditFailure struct {
 // AuditFailures lists the targets whose last delivery has failed.
 func (j *Jobs) AuditFailures(ctx context.Context) ([]AuditFailure, error) {
 	rows, err := j.query(ctx, "SELECT target, problem, failing_ms, event_id FROM audit_cursor WHERE failing_ms IS NOT NULL ORDER BY target")
-	if errors.Is(err, ErrUpgrading) { // an older master delivers none
-		return nil, nil
-	}
 	var out []AuditFailure
 	for _, r := range rows {
 		out = append(out, AuditFailure{Target: r.text(), Problem: r.text(), Since: r.time(), After: r.number()})

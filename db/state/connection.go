@@ -3,7 +3,6 @@ package state
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 
 	"seikan/db"
@@ -42,15 +41,7 @@ func (j *Jobs) connections(ctx context.Context, where string, args ...any) ([]Co
 		return Connection{r.text(), r.text(), r.text(), r.text(), r.text(), r.number(), r.number(), r.text(), r.text()}
 	}
 	const columns = "SELECT name, plugin, shown, sealed, owner, changed_ms, tested_ms, problem, "
-	rows, err := j.query(ctx, columns+"group_name FROM connection LEFT JOIN connection_group USING (name) "+where, args...)
-	if errors.Is(err, ErrUpgrading) {
-		return list(ctx, j, scan, columns+"'' FROM connection "+where, args...)
-	}
-	out := make([]Connection, len(rows))
-	for i, r := range rows {
-		out[i] = scan(r)
-	}
-	return out, err
+	return list(ctx, j, scan, columns+"group_name FROM connection LEFT JOIN connection_group USING (name) "+where, args...)
 }
 
 // RunLimitOption is the option of a connection that limits how many batch runs use it at once.

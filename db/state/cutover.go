@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -138,9 +137,6 @@ func (j *Jobs) Cutover(ctx context.Context, jobID string) (Cutover, error) {
 		}
 		return c
 	}, "SELECT c.detail, job.run_no, job.status FROM cutover c JOIN job ON job.id = c.job_id WHERE c.job_id = ?", jobID)
-	if errors.Is(err, ErrUpgrading) {
-		return Cutover{}, nil
-	}
 	if len(found) == 0 {
 		return Cutover{}, err
 	}
@@ -157,7 +153,7 @@ func (j *Jobs) IsCutOver(ctx context.Context, job Job) (bool, error) {
 }
 
 // RequestCutover asks a running job to cut over, and returns the cutover. If one with the same options is under way, it returns
-// that one. The error is ErrConflict if the job is not running, and ErrUpgrading until the schema has cutovers.
+// that one. The error is ErrConflict if the job is not running.
 func (j *Jobs) RequestCutover(ctx context.Context, jobID string, o CutoverOptions) (Cutover, error) {
 	return once(ctx, j, "request a cutover", j.newID(), func() (d decision[Cutover], err error) {
 		job, err := j.mustFind(ctx, jobID)
@@ -166,9 +162,6 @@ func (j *Jobs) RequestCutover(ctx context.Context, jobID string, o CutoverOption
 		}
 		if job.Status != Running || job.Desired != WantRun {
 			return d, refused{ErrConflict, fmt.Sprintf("job %s is not running, or is about to stop", jobID)}
-		}
-		if _, err := j.query(ctx, "SELECT 1 FROM cutover LIMIT 0"); err != nil {
-			return d, err
 		}
 		last, err := j.Cutover(ctx, jobID)
 		switch {

@@ -2,10 +2,7 @@ package state
 
 import (
 	"context"
-	"errors"
 	"time"
-
-	"seikan/db"
 )
 
 // EventNumbering numbers events over all incarnations of the cluster, because a restored state uses IDs again. It has one
@@ -26,9 +23,6 @@ const unrecorded = -1
 func (j *Jobs) EventNumbering(ctx context.Context) (EventNumbering, error) {
 	rows, err := j.query(ctx, `SELECT i.began_ms, COALESCE(s.event_id, ?) FROM incarnation i
 		LEFT JOIN incarnation_start s ON s.incarnation = i.id ORDER BY i.seq`, int64(unrecorded))
-	if errors.Is(err, ErrUpgrading) {
-		rows, err = j.query(ctx, "SELECT began_ms, ? FROM incarnation ORDER BY seq", int64(unrecorded))
-	}
 	var out EventNumbering
 	for i, row := range rows {
 		r := eventRange{beganMS: row.number(), after: row.number()}
@@ -70,13 +64,4 @@ func (n EventNumbering) Of(e Event) int64 {
 // Until returns a number that no event up to an ID exceeds.
 func (n EventNumbering) Until(id int64) int64 {
 	return n.Of(Event{ID: id, At: time.UnixMilli(1 << 60)})
-}
-
-// startEvents returns the statements that record where the events of a new incarnation begin; none if the schema is too old.
-func (j *Jobs) startEvents(ctx context.Context, incarnation string) ([]db.Statement, error) {
-	_, err := j.query(ctx, "SELECT 1 FROM incarnation_start LIMIT 0")
-	if errors.Is(err, ErrUpgrading) {
-		return nil, nil
-	}
-	return []db.Statement{db.S("INSERT INTO incarnation_start(incarnation, event_id) SELECT ?, COALESCE(max(id), 0) FROM event", incarnation)}, err
 }

@@ -19,7 +19,7 @@ const (
 func (j *Jobs) UsesGroups(ctx context.Context) (bool, error) {
 	found, err := list(ctx, j, (*row).number,
 		"SELECT 1 WHERE EXISTS (SELECT 1 FROM connection_group) OR EXISTS (SELECT 1 FROM job_group) OR EXISTS (SELECT 1 FROM run_group)")
-	if errors.Is(err, errStarting) {
+	if errors.Is(err, ErrStarting) { // the schema has no groups yet
 		return false, nil
 	}
 	return len(found) > 0, err
@@ -164,8 +164,7 @@ type GroupChange struct {
 // ChangeGroups carries out a change in one write.
 func (j *Jobs) ChangeGroups(ctx context.Context, change GroupChange) error {
 	return j.do(ctx, "change the group", func() ([]db.Statement, error) {
-		_, err := j.query(ctx, hasGroups)
-		return j.regroup(ctx, change), err
+		return j.regroup(ctx, change), nil
 	})
 }
 

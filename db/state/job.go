@@ -70,7 +70,7 @@ type Submit struct {
 	Owner        string
 	After        int64 // of a new job: its pipelines' attempts start after this number
 	// NoCursors indicates, for a new job, that it neither uses nor moves cursors and lists of delivered files, also when it is
-	// restored. Nodes before 0.3.0 ignore it, so the caller must refuse it until all nodes are upgraded.
+	// restored.
 	NoCursors bool `json:",omitempty"`
 	// StartsOver indicates, for a new job, that its user has asked to start over, even if the targets were cut over.
 	StartsOver bool `json:"-"`
@@ -148,9 +148,11 @@ func (j *Jobs) creation(ctx context.Context, s Submit, op string) ([]db.Statemen
 	if s.StartsOver {
 		out = append(out, j.Notes(s.ID).insert(StartsOverNote, "true"))
 	}
-	out = append(out, j.keepSubmitNode(ctx, s)...)
+	if s.Node != "" {
+		out = append(out, db.S("UPDATE job SET submit_node = ? WHERE id = ?", s.Node, s.ID))
+	}
 	out = append(out, j.auditOfSubmit(ctx, s)...)
-	out = append(out, j.keepSource(ctx, s)...)
+	out = append(out, keepSource(s)...)
 	out = append(out, j.keepGroup(ctx, s)...)
 	if s.Approval != "" {
 		out = append(out, j.keepApproval(ctx, s)...)
@@ -171,9 +173,6 @@ func (j *Jobs) recorded(ctx context.Context, id string) (Job, error) {
 // Job returns a job with its text, or ErrNotFound.
 func (j *Jobs) Job(ctx context.Context, id string) (Job, error) {
 	rows, err := j.query(ctx, "SELECT "+jobColumns+", text, approval FROM job WHERE id = ?", id)
-	if lacksColumn(err) {
-		rows, err = j.query(ctx, "SELECT "+jobColumns+", text, '' FROM job WHERE id = ?", id)
-	}
 	if err != nil {
 		return Job{}, err
 	}

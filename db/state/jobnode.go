@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -75,29 +74,10 @@ func (j *Jobs) SetJobNode(ctx context.Context, key JobKey, old, detail string) e
 // SubmitNode returns Submit.Node of a job.
 func (j *Jobs) SubmitNode(ctx context.Context, jobID string) (string, error) {
 	rows, err := j.query(ctx, "SELECT submit_node FROM job WHERE id = ?", jobID)
-	if lacksColumn(err) {
-		return "", nil
-	}
 	if err != nil || len(rows) == 0 {
 		return "", err
 	}
 	return rows[0].text(), nil
-}
-
-// keepSubmitNode returns the statement that stores Submit.Node, or none while the schema lacks the column.
-func (j *Jobs) keepSubmitNode(ctx context.Context, s Submit) []db.Statement {
-	if s.Node == "" {
-		return nil
-	}
-	const probe = "SELECT submit_node FROM job LIMIT 0"
-	_, err := j.query(db.Stale(ctx), probe)
-	if err != nil { // the copy of a node that has just joined may be behind
-		_, err = j.query(ctx, probe)
-	}
-	if err != nil {
-		return nil
-	}
-	return []db.Statement{db.S("UPDATE job SET submit_node = ? WHERE id = ?", s.Node, s.ID)}
 }
 
 // LastPlacements returns the Pipeline.Placement of each pipeline of a job by ID, whichever run has placed it last.
@@ -114,7 +94,7 @@ func (j *Jobs) LastPlacements(ctx context.Context, jobID string) (map[int64]stri
 // RetiredNodes returns the IDs and the addresses of the nodes that an administrator has removed.
 func (j *Jobs) RetiredNodes(ctx context.Context) (map[string]bool, error) {
 	rows, err := j.query(ctx, "SELECT node_id FROM retired_node")
-	if err != nil && !errors.Is(err, ErrUpgrading) {
+	if err != nil {
 		return nil, err
 	}
 	out := map[string]bool{}
@@ -125,12 +105,8 @@ func (j *Jobs) RetiredNodes(ctx context.Context) (map[string]bool, error) {
 }
 
 // RetireNode records that an administrator has removed a node, given by its ID or its address.
-// It returns ErrUpgrading while the schema lacks the table.
 func (j *Jobs) RetireNode(ctx context.Context, nodeID string) error {
 	return j.do(ctx, "record the removal of node "+nodeID, func() ([]db.Statement, error) {
-		if _, err := j.query(ctx, "SELECT 1 FROM retired_node LIMIT 0"); err != nil {
-			return nil, err
-		}
 		return []db.Statement{
 			db.S("INSERT INTO retired_node(node_id, retired_ms) VALUES (?, ?) ON CONFLICT DO NOTHING", nodeID, j.now().UnixMilli()),
 			db.S("DELETE FROM retired_node WHERE retired_ms < (SELECT retired_ms FROM retired_node ORDER BY retired_ms DESC LIMIT 1 OFFSET ?)",

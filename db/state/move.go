@@ -186,7 +186,7 @@ func (j *Jobs) restart(ctx context.Context, s Submit, op string) (d decision[str
 	if err != nil {
 		return d, err
 	}
-	d.statements = slices.Concat(seen, claim, db.Guard("(SELECT version FROM job WHERE id = ?) = ?", s.ID, job.Version), j.keepSource(ctx, s))
+	d.statements = slices.Concat(seen, claim, db.Guard("(SELECT version FROM job WHERE id = ?) = ?", s.ID, job.Version), keepSource(s))
 	d.statements = append(d.statements, j.keepApproval(ctx, s)...)
 	d.statements = append(d.statements, j.keepGroup(ctx, s)...)
 	d.statements = append(d.statements,

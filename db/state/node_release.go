@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
 
@@ -12,7 +11,7 @@ import (
 // NodeReleases returns the release with which each member was last seen, by node ID.
 func (j *Jobs) NodeReleases(ctx context.Context) (map[string]string, error) {
 	rows, err := j.query(ctx, "SELECT node_id, name FROM node_release")
-	if err != nil && !errors.Is(err, ErrUpgrading) { // an older master records none
+	if err != nil {
 		return nil, err
 	}
 	out := map[string]string{}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
-	"errors"
 	"fmt"
 
 	"seikan/db"
@@ -96,17 +95,8 @@ func (j *Jobs) CleanupFile(ctx context.Context, c Cleanup) (Source, error) {
 	return Source{Text: rows[0].text(), Format: rows[0].text()}, nil
 }
 
-// hasCleanups fails with ErrUpgrading before migration 18.
-const hasCleanups = "SELECT 1 FROM cleanup LIMIT 0"
-
 // addCleanups returns the statements that store new cleanups, which the actor of ctx has requested.
-func (j *Jobs) addCleanups(ctx context.Context, cleanups []Cleanup) (out []db.Statement, _ error) {
-	if len(cleanups) == 0 {
-		return nil, nil
-	}
-	if _, err := j.query(ctx, hasCleanups); err != nil {
-		return nil, err
-	}
+func (j *Jobs) addCleanups(ctx context.Context, cleanups []Cleanup) (out []db.Statement) {
 	by, _ := ActorOf(ctx)
 	digests := map[Source]string{}
 	for _, c := range cleanups {
@@ -122,7 +112,7 @@ func (j *Jobs) addCleanups(ctx context.Context, cleanups []Cleanup) (out []db.St
 				c.ID, c.Job, string(c.Kind), c.Name, secret.Mask(c.Statement), c.Detail, digests[c.File], ms(j.now()),
 				string(c.Status), storable(c.Problem), c.Attempts, c.NextMS, detailOf(by)))
 	}
-	return out, nil
+	return out
 }
 
 func (j *Jobs) auditOfCleanup(action string, c Cleanup) db.Statement {
@@ -190,9 +180,6 @@ func (j *Jobs) Deletions(ctx context.Context, job string) ([]Cleanup, error) {
 // noteTableReport returns the statement which records that an attempt has stored the tables of its pipeline, unless that is known.
 func (j *Jobs) noteTableReport(ctx context.Context, jobID string, pipeline, attempt int64) ([]db.Statement, error) {
 	reported, err := j.TablesReported(ctx, jobID, pipeline, attempt)
-	if errors.Is(err, ErrUpgrading) {
-		return nil, nil
-	}
 	if err != nil || reported {
 		return nil, err
 	}

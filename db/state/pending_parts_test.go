@@ -12,7 +12,7 @@ func TestACleanupKeepsThePartsOfItsProblem(t *testing.T) {
 	t.Parallel()
 	j, ctx := newJobs(t), t.Context()
 	c := Cleanup{ID: "1", Job: "a", Kind: CleanupTable, Status: CleanupWaiting, Detail: `{"table":"t"}`}
-	ok(t, j.do(ctx, "add a cleanup", func() ([]db.Statement, error) { return j.addCleanups(ctx, []Cleanup{c}) }))
+	ok(t, j.do(ctx, "add a cleanup", func() ([]db.Statement, error) { return j.addCleanups(ctx, []Cleanup{c}), nil }))
 	c = must[[]Cleanup](t)(j.Cleanups(ctx))[0]
 	problem := advice.New("job %s reads the data", "b")
 	c.Problem, c.ProblemParts = problem.Error(), advice.Pack(problem)

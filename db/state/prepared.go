@@ -3,14 +3,12 @@ package state
 import (
 	"context"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 
 	"seikan/db"
 )
 
-// AddPrepared records definitions of tables with which a pipeline prepares its targets. Equal definitions are recorded once. Nothing is
-// recorded until an upgrade has created the table.
+// AddPrepared records definitions of tables with which a pipeline prepares its targets. Equal definitions are recorded once.
 func (j *Jobs) AddPrepared(ctx context.Context, jobID string, pipeline int64, definitions []byte) error {
 	return j.changePrepared(ctx, jobID, db.S("INSERT INTO prepared_tables(job_id, pipeline_id, digest, definitions) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING",
 		jobID, pipeline, preparedDigest(definitions), definitions))
@@ -28,9 +26,6 @@ func (j *Jobs) Prepared(ctx context.Context, jobID string, pipeline int64) ([][]
 }
 
 func (j *Jobs) changePrepared(ctx context.Context, jobID string, statement db.Statement) error {
-	if _, err := j.query(ctx, "SELECT 1 FROM prepared_tables LIMIT 0"); errors.Is(err, ErrUpgrading) {
-		return nil
-	}
 	return j.do(ctx, "record the prepared tables of job "+jobID, func() ([]db.Statement, error) {
 		if _, err := j.mustFind(ctx, jobID); err != nil {
 			return nil, err

@@ -143,9 +143,6 @@ func (j *Jobs) addExpiredErrors(ctx context.Context, jobID string, to *Redactor)
 		AND NOT EXISTS (SELECT 1 FROM event WHERE job_id = ?1 AND message <> ''
 			AND iif(kind IN ('FAILURE', 'OFFLINE', 'MOVED'), instr(error, message), instr(message, error)))`,
 		jobID, string(TableFailed), string(TableOutOfSync))
-	if errors.Is(err, ErrUpgrading) { // only earlier releases have written this state
-		return nil
-	}
 	for _, r := range rows {
 		to.Add(r.text(), conceal.Withheld)
 	}

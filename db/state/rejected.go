@@ -1,10 +1,8 @@
 package state
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -27,22 +25,9 @@ func (j *Jobs) KeptRejected(ctx context.Context) ([]KeptRejected, error) {
 	return list(ctx, j, scan, "SELECT job_id, name, row_count, since_ms FROM kept_rejected ORDER BY since_ms, job_id")
 }
 
-// CountsRejected reports whether an upgrade has created the table of KeptRejected.
-func (j *Jobs) CountsRejected(ctx context.Context) (bool, error) {
-	_, err := j.query(ctx, "SELECT 1 FROM kept_rejected LIMIT 0")
-	if errors.Is(err, ErrUpgrading) {
-		return false, nil
-	}
-	return err == nil, err
-}
-
-// SaveKeptRejected replaces the counts, which are given by job ID. nameOf is called for the IDs that had none. It returns
-// ErrUpgrading until the schema has the counts.
+// SaveKeptRejected replaces the counts, which are given by job ID. nameOf is called for the IDs that had none.
 func (j *Jobs) SaveKeptRejected(ctx context.Context, counts map[string]int64, nameOf func(jobID string) (string, error)) error {
 	return j.do(ctx, "save the numbers of rejected rows", func() ([]db.Statement, error) {
-		if counts, err := j.CountsRejected(ctx); !counts {
-			return nil, cmp.Or(err, ErrUpgrading)
-		}
 		stored, err := j.KeptRejected(ctx)
 		if err != nil {
 			return nil, err
@@ -82,9 +67,6 @@ func (j *Jobs) RejectionsSince(ctx context.Context, mark RejectionsMark) (change
 	rows, err := j.query(ctx, "SELECT coalesce((SELECT max(change) FROM run_report), 0), "+lastEnd+" + "+lastEnd+
 		", EXISTS (SELECT 1 FROM run_report WHERE change > ? AND instr(codes, ?))",
 		string(Failed), string(Canceled), mark.report, string(report.RowsRejected))
-	if errors.Is(err, ErrUpgrading) {
-		return false, mark, nil
-	}
 	if err != nil {
 		return false, mark, err
 	}

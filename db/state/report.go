@@ -18,7 +18,7 @@ var ErrNoReport = errors.New("no report is stored")
 
 // SaveReport replaces the report of a pipeline for the run to which attempt belongs. It masks secrets, shortens a report that is
 // too large to store, and writes nothing if the report is unchanged. It returns ErrConflict if attempt is no longer the
-// pipeline's current one, and ErrUpgrading until the schema has reports.
+// pipeline's current one.
 func (j *Jobs) SaveReport(ctx context.Context, jobID string, pipeline, attempt int64, r report.Report) error {
 	what := fmt.Sprintf("save the report of pipeline %d of job %s", pipeline, jobID)
 	return j.do(ctx, what, func() ([]db.Statement, error) {
@@ -123,15 +123,11 @@ func (j *Jobs) ReportsAfter(ctx context.Context, change int64, limit int) ([]Rep
 
 // dropReports returns the statements that delete reports together with a batch of runs. The report of a job's last run stays as
 // long as the job.
-func (j *Jobs) dropReports(ctx context.Context, b Batch) ([]db.Statement, error) {
+func dropReports(b Batch) []db.Statement {
 	if b.Kind != ArchiveRuns {
-		return nil, nil
-	}
-	_, err := j.query(ctx, "SELECT 1 FROM run_report LIMIT 0")
-	if errors.Is(err, ErrUpgrading) {
-		return nil, nil
+		return nil
 	}
 	return []db.Statement{db.S(`DELETE FROM run_report WHERE job_id IN (SELECT job_id FROM job_run WHERE batch = ?)
 		AND run_no < (SELECT run_no FROM job WHERE id = run_report.job_id) AND NOT EXISTS
-		(SELECT 1 FROM job_run r WHERE r.job_id = run_report.job_id AND r.run_no = run_report.run_no AND r.batch IS NULL)`, b.ID)}, err
+		(SELECT 1 FROM job_run r WHERE r.job_id = run_report.job_id AND r.run_no = run_report.run_no AND r.batch IS NULL)`, b.ID)}
 }

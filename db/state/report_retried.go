@@ -159,7 +159,7 @@ func (r *Retry) AddWritten(attempt int64) {
 }
 
 // ReportRetry takes retried rows out of the differences of a pipeline's report. Rows that the report has not counted yet are
-// taken out when their attempt counts them. It returns ErrUpgrading until the schema has reports.
+// taken out when their attempt counts them.
 func (j *Jobs) ReportRetry(ctx context.Context, jobID string, pipeline int64, byTable map[string]Retry) error {
 	return j.do(ctx, "report the retried rows of job "+jobID, func() ([]db.Statement, error) {
 		last, err := j.lastReport(ctx, jobID, pipeline)

@@ -33,15 +33,12 @@ func (j *Jobs) AfterRestore(ctx context.Context, r RestoredState) error {
 		if rows[0].number() > 0 {
 			return nil, nil
 		}
-		events, err := j.startEvents(ctx, r.Incarnation)
-		if err != nil {
-			return nil, err
-		}
 		now := j.now()
 		attempt := max(now.Unix(), r.Attempt+afterRestore)
 		checkpoint := max(now.Unix(), r.Checkpoint+afterRestore)
 		more := int64(afterRestore)
-		return append(events,
+		return []db.Statement{
+			db.S("INSERT INTO incarnation_start(incarnation, event_id) SELECT ?, COALESCE(max(id), 0) FROM event", r.Incarnation),
 			db.S("INSERT INTO incarnation(id, began_ms, restored_from, settled) VALUES (?, ?, ?, 0)", r.Incarnation, now.UnixMilli(), r.From),
 			db.S(`INSERT INTO leader(one, epoch, node, since_ms) VALUES (1, ?, '', ?)
 				ON CONFLICT (one) DO UPDATE SET epoch = max(epoch + ?, excluded.epoch), node = '', since_ms = excluded.since_ms`,
@@ -49,7 +46,7 @@ func (j *Jobs) AfterRestore(ctx context.Context, r RestoredState) error {
 			db.S("UPDATE job SET attempt = max(attempt + ?, ?), version = version + 1", more, attempt),
 			db.S("UPDATE pipeline SET attempt = max(attempt + ?, ?), last_checkpoint = max(last_checkpoint + ?, ?)",
 				more, attempt, more, checkpoint),
-		), nil
+		}, nil
 	})
 }
 

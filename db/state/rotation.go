@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	"errors"
 
 	"seikan/db"
 )
@@ -20,9 +19,6 @@ type Rotation struct {
 // Rotation returns the newest rotation of the cluster key.
 func (j *Jobs) Rotation(ctx context.Context) (Rotation, error) {
 	rows, err := j.query(ctx, "SELECT number, key_id, resealed, first_backup FROM key_rotation")
-	if errors.Is(err, ErrUpgrading) {
-		return Rotation{}, nil
-	}
 	if err != nil || len(rows) == 0 {
 		return Rotation{}, err
 	}

@@ -1,13 +1,16 @@
 package state
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"strings"
+	"sync"
 	"time"
 
 	"seikan/db"
+	"seikan/migrations"
 )
 
 // queryError tells a failed read from an error of the decision.
@@ -23,25 +26,31 @@ func (e *queryError) Error() string {
 
 func (e *queryError) Unwrap() error { return e.err }
 
-// errStarting: the master of a new cluster has not created the tables yet.
-var errStarting = errors.New("the cluster is starting; retry in a few seconds")
+var (
+	// ErrStarting: the schema is older than migrations.OldestSupported, because the cluster is new or all of its nodes were upgraded at
+	// once. The first master migrates it, so operations retry.
+	ErrStarting = errors.New("the cluster is starting; retry in a few seconds")
+	// ErrUpgrading: the schema lacks a migration after migrations.OldestSupported. That lasts as long as the previous release leads.
+	ErrUpgrading = errors.New("the cluster is being upgraded: this works once its master runs the new version")
+)
 
-func lacksTable(err error) bool {
-	return err != nil && strings.Contains(err.Error(), "no such table: ")
-}
+var latestSchema = sync.OnceValue(func() int { return len(migrations.All()) })
 
-func lacksColumn(err error) bool {
-	return err != nil && strings.Contains(err.Error(), "no such column: ")
+func lacksMigration(err error) bool {
+	return err != nil && (strings.Contains(err.Error(), "no such table: ") || strings.Contains(err.Error(), "no such column: "))
 }
 
 func (j *Jobs) query(ctx context.Context, sql string, args ...any) ([]*row, error) {
 	rows, err := j.store.Query(ctx, db.S(sql, args...))
-	if lacksTable(err) {
-		// A new cluster has no tables for a moment, and a retry succeeds. One that is being upgraded has this one.
-		if _, err := j.store.Query(ctx, db.S("SELECT 1 FROM job LIMIT 0")); lacksTable(err) {
-			return nil, &queryError{errStarting}
+	if lacksMigration(err) {
+		schema, unread := db.SchemaOf(ctx, j.store)
+		if schema.Version < migrations.OldestSupported {
+			return nil, &queryError{cmp.Or(unread, ErrStarting)}
 		}
-		return nil, ErrUpgrading // a retry would fail, too
+		rows, err = j.store.Query(ctx, db.S(sql, args...)) // the schema may have been migrated since the first try
+		if lacksMigration(err) && schema.Version < latestSchema() {
+			return nil, ErrUpgrading
+		}
 	}
 	if err != nil {
 		return nil, &queryError{err}
@@ -101,12 +110,9 @@ func ms(t time.Time) any {
 // decode reads a value that detailOf has encoded. An empty text leaves into unchanged.
 func (r *row) decode(into any) { _ = json.Unmarshal([]byte(r.text()), into) }
 
-// list returns the rows of a query, never nil. A table that an upgrade has yet to create is empty.
+// list returns the rows of a query, never nil.
 func list[T any](ctx context.Context, j *Jobs, scan func(*row) T, sql string, args ...any) ([]T, error) {
 	rows, err := j.query(ctx, sql, args...)
-	if errors.Is(err, ErrUpgrading) {
-		err = nil
-	}
 	out := make([]T, len(rows))
 	for i, r := range rows {
 		out[i] = scan(r)

@@ -58,10 +58,6 @@ func (j *Jobs) Command(ctx context.Context, jobID string) (Event, bool, error) {
 
 // NoCursors returns Submit.NoCursors of a job.
 func (j *Jobs) NoCursors(ctx context.Context, jobID string) (bool, error) {
-	columns, err := j.query(ctx, "SELECT 1 FROM pragma_table_info('job') WHERE name = 'no_cursors'")
-	if err != nil || len(columns) == 0 { // before migration 18
-		return false, err
-	}
 	rows, err := j.query(ctx, "SELECT 1 FROM job WHERE id = ? AND no_cursors", jobID)
 	return len(rows) > 0, err
 }

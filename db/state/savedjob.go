@@ -57,9 +57,7 @@ type SavedJob struct {
 	Change       PendingChange
 	storedChange PendingChange
 
-	noTriggerColumns bool  // the table lacks the columns of migration 18
-	revision         int64 // of the row
-	legacy           bool  // the table lacks the columns of migration 14
+	revision int64 // of the row
 }
 
 // The values of SavedJob.AfterFailure.
@@ -80,96 +78,68 @@ const (
 )
 
 const (
-	savedColumns = "name, times, zone, paused, job_json, alert, owner, changed_ms, done_ms, start_ms, job_id, problem, skipped, alerted, version"
-	addedColumns = "continuous, after_failure, file_version, run_version, request, verify, verified_ms, requested_by"
-	// hasSavedJobs fails with ErrUpgrading before migration 14.
-	hasSavedJobs = "SELECT 1 FROM job_version LIMIT 0"
+	savedColumns = "name, times, zone, paused, job_json, alert, owner, changed_ms, done_ms, start_ms, job_id, problem, skipped, alerted, version, " +
+		"continuous, after_failure, file_version, run_version, request, verify, verified_ms, requested_by, " + triggerColumns
 	keptVersions = 50
 )
 
 // savedHeadColumns are savedColumns without the job file.
 var savedHeadColumns = strings.Replace(savedColumns, "job_json", "''", 1)
 
-// savedJobs reads saved jobs. blank is an empty one that knows which columns the table has.
-func (j *Jobs) savedJobs(ctx context.Context, columns, where string, args ...any) (out []SavedJob, blank SavedJob, _ error) {
-	migrated, err := j.query(ctx, "SELECT 1 FROM pragma_table_info('schedule') WHERE name IN ('continuous', 'after_job')")
-	if err != nil {
-		return nil, blank, err
-	}
-	blank = SavedJob{legacy: len(migrated) == 0, noTriggerColumns: len(migrated) < 2}
-	added, triggers := addedColumns, triggerColumns
-	if blank.legacy {
-		added = "0, '', 1, 1, '', '', NULL, ''"
-	}
-	if blank.noTriggerColumns {
-		triggers = noTriggerColumns
-	}
-	rows, err := j.query(ctx, "SELECT "+columns+", "+added+", "+triggers+" FROM schedule "+where, args...)
+func (j *Jobs) savedJobs(ctx context.Context, columns, where string, args ...any) (out []SavedJob, _ error) {
+	rows, err := j.query(ctx, "SELECT "+columns+" FROM schedule "+where, args...)
 	for _, r := range rows {
 		s := SavedJob{Name: r.text(), Times: r.text(), Zone: r.text(), Paused: r.number() == 1, Job: r.text(), Alert: r.text(), Owner: r.text(), Changed: r.time(),
 			Done: r.time(), Started: r.time(), JobID: r.text(), Problem: r.text(), Skipped: r.number(), Alerted: r.number() == 1, revision: r.number(),
 			Continuous: r.number() == 1, AfterFailure: r.text(), Version: r.number(), RunVersion: r.number(),
-			Request: Request(r.text()), Verify: r.text(), Verified: r.time(), legacy: blank.legacy}
+			Request: Request(r.text()), Verify: r.text(), Verified: r.time()}
 		r.decode(&s.RequestedBy)
 		s.scanTrigger(r)
-		s.noTriggerColumns = blank.noTriggerColumns
 		out = append(out, s)
 	}
 	if err == nil && len(out) > 0 {
 		err = cmp.Or(j.addChanges(ctx, out, where, args...), j.addJobGroups(ctx, out, where, args...))
 	}
-	return out, blank, err
+	return out, err
 }
 
 // SavedJobs returns all saved jobs by name.
 func (j *Jobs) SavedJobs(ctx context.Context) ([]SavedJob, error) {
-	all, _, err := j.savedJobs(ctx, savedColumns, "ORDER BY name")
-	return all, err
+	return j.savedJobs(ctx, savedColumns, "ORDER BY name")
 }
 
 // SavedJobHeads is SavedJobs without Job, which may be long.
 func (j *Jobs) SavedJobHeads(ctx context.Context) ([]SavedJob, error) {
-	all, _, err := j.savedJobs(ctx, savedHeadColumns, "ORDER BY name")
-	return all, err
+	return j.savedJobs(ctx, savedHeadColumns, "ORDER BY name")
 }
 
 // SavedJobsWithVerify returns the SavedJobHeads that have scheduled comparisons.
 func (j *Jobs) SavedJobsWithVerify(ctx context.Context) ([]SavedJob, error) {
-	all, blank, err := j.savedJobs(ctx, savedHeadColumns, "WHERE verify <> '' ORDER BY name")
-	if blank.legacy { // the column does not exist yet
-		return nil, nil
-	}
-	return all, err
+	return j.savedJobs(ctx, savedHeadColumns, "WHERE verify <> '' ORDER BY name")
 }
 
 // SavedJobsWithAlert returns the SavedJobHeads that have an Alert.
 func (j *Jobs) SavedJobsWithAlert(ctx context.Context) ([]SavedJob, error) {
-	all, _, err := j.savedJobs(ctx, savedHeadColumns, "WHERE alert <> '' ORDER BY name")
-	return all, err
+	return j.savedJobs(ctx, savedHeadColumns, "WHERE alert <> '' ORDER BY name")
 }
 
 // SavedJobsOfRun returns the SavedJobHeads that have a name, or whose newest start has an ID.
 func (j *Jobs) SavedJobsOfRun(ctx context.Context, name, jobID string) ([]SavedJob, error) {
-	all, _, err := j.savedJobs(ctx, savedHeadColumns, "WHERE name = ? OR job_id = ? ORDER BY name", name, jobID)
-	return all, err
+	return j.savedJobs(ctx, savedHeadColumns, "WHERE name = ? OR job_id = ? ORDER BY name", name, jobID)
 }
 
 // SavedJob returns a saved job, or ErrNotFound and one that has only its name.
 func (j *Jobs) SavedJob(ctx context.Context, name string) (SavedJob, error) {
-	all, blank, err := j.savedJobs(ctx, savedColumns, "WHERE name = ?", name)
+	all, err := j.savedJobs(ctx, savedColumns, "WHERE name = ?", name)
 	if len(all) == 0 || err != nil {
-		blank.Name = name
-		return blank, cmp.Or(err, fmt.Errorf("saved job %s: %w", name, ErrNotFound))
+		return SavedJob{Name: name}, cmp.Or(err, fmt.Errorf("saved job %s: %w", name, ErrNotFound))
 	}
 	return all[0], nil
 }
 
 // IsContinuous reports whether a job is the newest start of a saved job with the trigger continuous.
 func (j *Jobs) IsContinuous(ctx context.Context, jobID string) (bool, error) {
-	found, _, err := j.savedJobs(ctx, savedColumns, "WHERE job_id = ?", jobID)
-	if errors.Is(err, ErrUpgrading) {
-		return false, nil
-	}
+	found, err := j.savedJobs(ctx, savedColumns, "WHERE job_id = ?", jobID)
 	return len(found) > 0 && found[0].Continuous, err
 }
 
@@ -189,9 +159,6 @@ func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) er
 		if err := edit(s); err != nil || *s == old {
 			return d, err
 		}
-		if (s.legacy && (s.Times == "" || s.AfterFailure != "")) || s.wouldLoseSettings() {
-			return d, ErrUpgrading
-		}
 		newTrigger := s.Times != old.Times || s.Zone != old.Zone || s.After != old.After
 		if old.Version == 0 || newTrigger || (old.Paused && !s.Paused) {
 			s.Done, s.Skipped = j.now(), 0
@@ -210,7 +177,7 @@ func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) er
 		if s.After != "" && s.After != old.After {
 			d.statements = append(guardOrder(*s), d.statements...)
 		}
-		if s.Job != old.Job && old.Version > 0 && !s.legacy {
+		if s.Job != old.Job && old.Version > 0 {
 			d.statements = append(d.statements, db.S("DELETE FROM job_version WHERE name = ? AND (version >= ? OR version <= ?)", name, old.Version, s.Version-keptVersions),
 				db.S("INSERT INTO job_version(name, version, job_json, owner, changed_ms) VALUES (?, ?, ?, ?, ?)", name, old.Version, old.Job, old.Owner, ms(old.Changed)))
 		}
@@ -253,9 +220,6 @@ func (j *Jobs) ChangeSavedJob(ctx context.Context, name string, change func(*Sav
 		d.result = old
 		if err := change(&d.result); err != nil || d.result == old {
 			return d, err
-		}
-		if d.result.wouldLoseSettings() {
-			return d, ErrUpgrading
 		}
 		d.statements = append(d.result.update(), j.auditOfBackfill(ctx, old, d.result)...)
 		switch paused := d.result.Paused; {
@@ -314,17 +278,10 @@ func unchanged(s SavedJob) []db.Statement {
 func (s *SavedJob) update() []db.Statement {
 	out := append(unchanged(*s), s.updateChange()...)
 	s.revision++
-	columns := savedColumns
 	args := []any{s.Name, s.Times, s.Zone, s.Paused, s.Name, s.Alert, s.Owner, ms(s.Changed), s.Done.UnixMilli(), ms(s.Started), s.JobID, secret.Mask(s.Problem), s.Skipped, s.Alerted, s.revision}
-	if !s.legacy {
-		columns += ", " + addedColumns
-		args = append(args, s.Continuous, s.AfterFailure, s.Version, s.RunVersion, string(s.Request), s.Verify, ms(s.Verified), detailOf(s.RequestedBy))
-	}
-	if !s.noTriggerColumns {
-		columns += ", " + triggerColumns
-		args = append(args, s.triggerValues()...)
-	}
-	return append(out, db.S("INSERT OR REPLACE INTO schedule("+columns+") VALUES (?, ?, ?, ?, COALESCE((SELECT job_json FROM schedule WHERE name = ?), '')"+
+	args = append(args, s.Continuous, s.AfterFailure, s.Version, s.RunVersion, string(s.Request), s.Verify, ms(s.Verified), detailOf(s.RequestedBy))
+	args = append(args, s.triggerValues()...)
+	return append(out, db.S("INSERT OR REPLACE INTO schedule("+savedColumns+") VALUES (?, ?, ?, ?, COALESCE((SELECT job_json FROM schedule WHERE name = ?), '')"+
 		strings.Repeat(", ?", len(args)-5)+")", args...))
 }
 
@@ -352,21 +309,14 @@ func (j *Jobs) RemoveSavedJob(ctx context.Context, name string, cleanups ...Clea
 		if err != nil {
 			return nil, err
 		}
-		schemas, err := j.forgetSchemas(ctx, s)
-		if err != nil {
-			return nil, err
-		}
-		left, err := j.addCleanups(ctx, cleanups)
 		out := append(unchanged(s), db.S("DELETE FROM schedule WHERE name = ?", name))
-		out = append(out, schemas...)
+		out = append(out, forgetSchemas(s)...)
 		out = append(out, j.endCleanups(CleanupCanceled, deletions...)...)
-		out = append(out, left...)
+		out = append(out, j.addCleanups(ctx, cleanups)...)
 		out = append(out, releaseFollowers(s)...)
-		if !s.legacy {
-			out = append(out, db.S("DELETE FROM job_version WHERE name = ?", name), db.S("DELETE FROM table_check WHERE job_name = ?", name))
-		}
+		out = append(out, db.S("DELETE FROM job_version WHERE name = ?", name), db.S("DELETE FROM table_check WHERE job_name = ?", name))
 		s.Change = PendingChange{}
 		out = append(out, s.updateChange()...)
-		return append(out, j.auditOfSaved(ctx, s, ScheduleRemoved, JobRemoved)...), err
+		return append(out, j.auditOfSaved(ctx, s, ScheduleRemoved, JobRemoved)...), nil
 	})
 }

@@ -3,7 +3,6 @@ package state
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -35,9 +34,6 @@ type PendingChange struct {
 // addChanges sets the Change of saved jobs that were selected by a condition.
 func (j *Jobs) addChanges(ctx context.Context, jobs []SavedJob, where string, args ...any) error {
 	rows, err := j.query(ctx, "SELECT name, change FROM job_change WHERE name IN (SELECT name FROM schedule "+where+")", args...)
-	if errors.Is(err, ErrUpgrading) {
-		return nil
-	}
 	if err != nil {
 		return err
 	}
@@ -75,9 +71,9 @@ func (s *SavedJob) updateChange() []db.Statement {
 
 // replaceCleanups returns the statements that cancel the cleanups of a change that a save has replaced, and add others.
 func (j *Jobs) replaceCleanups(ctx context.Context, old, s SavedJob, cleanups []Cleanup) ([]db.Statement, error) {
-	added, err := j.addCleanups(ctx, cleanups)
-	if err != nil || old.Change.Cleanups == "" || old.Change.Cleanups == s.Change.Cleanups {
-		return added, err
+	added := j.addCleanups(ctx, cleanups)
+	if old.Change.Cleanups == "" || old.Change.Cleanups == s.Change.Cleanups {
+		return added, nil
 	}
 	ids := strings.Fields(old.Change.Cleanups)
 	withdrawn, err := j.Deletions(ctx, s.Name)

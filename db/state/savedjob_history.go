@@ -3,7 +3,6 @@ package state
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -36,9 +35,6 @@ func (j *Jobs) NotedVersions(ctx context.Context, name string) ([]JobVersion, er
 
 // jobVersions reads versions. note is the SQL expression for their notes.
 func (j *Jobs) jobVersions(ctx context.Context, name, note string) ([]JobVersion, error) {
-	if _, err := j.query(ctx, hasSavedJobs); errors.Is(err, ErrUpgrading) {
-		return []JobVersion{}, nil
-	}
 	return list(ctx, j, func(r *row) JobVersion { return JobVersion{r.text(), r.number(), r.text(), r.number(), r.text()} },
 		`SELECT name, version, owner, changed_ms, `+note+` FROM job_version WHERE ? IN ('', name)
 		UNION ALL SELECT name, file_version, owner, changed_ms, `+note+` FROM schedule WHERE ? IN ('', name) ORDER BY 1, 2 DESC`, name, name)

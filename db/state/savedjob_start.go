@@ -120,11 +120,7 @@ func (s SavedJob) LabelList() []string {
 	return strings.Split(s.Labels, ",")
 }
 
-// triggerColumns are those of migration 18, and noTriggerColumns their defaults.
-const (
-	triggerColumns   = "after_job, labels, time_limit_ms, overlap, missed, queued, request_parameters, origin, backfill, after_rejected"
-	noTriggerColumns = "'', '', 0, '', '', '', '', '', '', ''"
-)
+const triggerColumns = "after_job, labels, time_limit_ms, overlap, missed, queued, request_parameters, origin, backfill, after_rejected"
 
 // scanTrigger reads the triggerColumns.
 func (s *SavedJob) scanTrigger(r *row) {
@@ -146,12 +142,6 @@ func (s *SavedJob) triggerValues() []any {
 		detailOf(s.Origin), detailOf(s.Backfill), s.AfterRejected}
 }
 
-// wouldLoseSettings reports whether a saved job has something for which the table has no column yet.
-func (s *SavedJob) wouldLoseSettings() bool {
-	hasSettings := s.After+s.Labels+s.Overlap+s.Missed+s.AfterRejected != "" || s.TimeLimit != 0
-	return s.noTriggerColumns && (hasSettings || s.RequestGiven != "" || s.Backfill.Status != "")
-}
-
 // guardOrder guards a write against a concurrent one that removes the job that s runs after, or closes a cycle with it.
 func guardOrder(s SavedJob) []db.Statement {
 	return db.Guard(`EXISTS (SELECT 1 FROM schedule WHERE name = ?) AND NOT EXISTS (
@@ -161,18 +151,11 @@ func guardOrder(s SavedJob) []db.Statement {
 
 // Followers returns the saved jobs that run after a job, by name and without Job.
 func (j *Jobs) Followers(ctx context.Context, of SavedJob) ([]SavedJob, error) {
-	if of.noTriggerColumns {
-		return nil, nil
-	}
-	all, _, err := j.savedJobs(ctx, savedHeadColumns, "WHERE after_job = ? ORDER BY name", of.Name)
-	return all, err
+	return j.savedJobs(ctx, savedHeadColumns, "WHERE after_job = ? ORDER BY name", of.Name)
 }
 
 // releaseFollowers returns the statements that make the jobs that run after s manual.
 func releaseFollowers(s SavedJob) []db.Statement {
-	if s.noTriggerColumns {
-		return nil
-	}
 	const manual = "UPDATE schedule SET after_job = '', paused = 0, queued = '', version = version + 1 WHERE after_job = ?"
 	return []db.Statement{db.S(manual, s.Name)}
 }

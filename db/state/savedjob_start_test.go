@@ -3,9 +3,6 @@ package state
 import (
 	"errors"
 	"testing"
-
-	"seikan/db/local"
-	"seikan/migrations"
 )
 
 func saveAfter(t *testing.T, j *Jobs, name, upstream string) {
@@ -70,23 +67,4 @@ func TestAJobAndItsFollowersAdvanceTogether(t *testing.T) {
 	if b := must[SavedJob](t)(j.SavedJob(ctx, "b")); b.After != "" || b.Queued != "" {
 		t.Errorf("after the removal: %+v", b)
 	}
-}
-
-func TestNewSettingsWaitForTheirColumns(t *testing.T) {
-	t.Parallel()
-	s, err := local.Open(t.TempDir()+"/state.db", local.Options{Migrations: migrations.All()[:17]})
-	ok(t, err)
-	t.Cleanup(func() { ok(t, s.Close()) })
-	j, ctx := New(s, ticking(), counting("op-")).WithPause(noPause), t.Context()
-	saveAfter(t, j, "a", "")
-	label := func(s *SavedJob) error {
-		s.Labels = "x"
-		return nil
-	}
-	_, err = j.SaveJob(ctx, "a", label)
-	want(t, err, ErrUpgrading)
-	a := must[SavedJob](t)(j.SavedJob(ctx, "a"))
-	a.JobID = "1"
-	ok(t, j.AdvanceSavedJob(ctx, a, &Submit{ID: "1", Name: "a", Mode: "BATCH"}))
-	ok(t, j.RemoveSavedJob(ctx, "a"))
 }

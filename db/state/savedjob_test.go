@@ -4,9 +4,6 @@ import (
 	"errors"
 	"testing"
 	"time"
-
-	"seikan/db/local"
-	"seikan/migrations"
 )
 
 func TestSchedules(t *testing.T) {
@@ -44,14 +41,4 @@ func TestSchedules(t *testing.T) {
 	want(t, j.RemoveSavedJob(ctx, "sales"), ErrNotFound)
 	_, err = j.ChangeSavedJob(ctx, "sales", func(*SavedJob) error { return errors.New("it is gone") })
 	want(t, err, ErrNotFound)
-}
-
-// While the master runs a version without schedules, its schema has no table for them.
-func TestSchedulesWaitForTheUpgrade(t *testing.T) {
-	t.Parallel()
-	s, err := local.Open(t.TempDir()+"/state.db", local.Options{Migrations: migrations.All()[:10]})
-	ok(t, err)
-	t.Cleanup(func() { ok(t, s.Close()) })
-	_, err = New(s, ticking(), counting("op-")).WithPause(noPause).SavedJobs(t.Context())
-	want(t, err, ErrUpgrading)
 }

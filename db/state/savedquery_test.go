@@ -4,9 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"testing"
-
-	"seikan/db/local"
-	"seikan/migrations"
 )
 
 func TestSavedQueries(t *testing.T) {
@@ -59,17 +56,4 @@ func TestSavedQueriesHaveALimit(t *testing.T) {
 	}
 	_, err = j.SaveQuery(ctx, Actor{}, SavedQuery{ID: "x", User: "ana", Name: "1", SQL: "SELECT 2"})
 	ok(t, err) // replaces one
-}
-
-// While the master runs a version without saved queries, its schema has no table for them.
-func TestSavedQueriesWaitForTheUpgrade(t *testing.T) {
-	t.Parallel()
-	s, err := local.Open(t.TempDir()+"/state.db", local.Options{Migrations: migrations.All()[:9]})
-	ok(t, err)
-	t.Cleanup(func() { ok(t, s.Close()) })
-	j := New(s, ticking(), counting("op-")).WithPause(noPause)
-	_, err = j.SavedQueries(t.Context())
-	want(t, err, ErrUpgrading)
-	_, err = j.SaveQuery(t.Context(), Actor{}, SavedQuery{ID: "1"})
-	want(t, err, ErrUpgrading)
 }

@@ -2,15 +2,13 @@ package state
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"seikan/db"
 	"seikan/engine/foundation/report"
 )
 
-// AddSaveModeDifferences records differences that the save modes of a pipeline have found. Equal lists are recorded once. Nothing is
-// recorded until an upgrade has created the table.
+// AddSaveModeDifferences records differences that the save modes of a pipeline have found. Equal lists are recorded once.
 func (j *Jobs) AddSaveModeDifferences(ctx context.Context, jobID string, pipeline int64, differences []report.Difference) error {
 	if len(differences) == 0 {
 		return nil
@@ -19,9 +17,6 @@ func (j *Jobs) AddSaveModeDifferences(ctx context.Context, jobID string, pipelin
 	packed, err := packWithin(storedReport{Report: storableReport(report.Report{Differences: differences})}, maxReportBytes)
 	if err != nil {
 		return fmt.Errorf("%s: %w", what, err)
-	}
-	if _, err := j.query(ctx, "SELECT 1 FROM save_mode_differences LIMIT 0"); errors.Is(err, ErrUpgrading) {
-		return nil
 	}
 	return j.do(ctx, what, func() ([]db.Statement, error) {
 		if _, err := j.mustFind(ctx, jobID); err != nil {

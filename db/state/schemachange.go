@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -106,13 +105,9 @@ type FoundSchemaChanges struct {
 	Accepted []byte
 }
 
-// SaveSchemaChanges replaces the changes of a pipeline. A decision stays as long as its change does. Nothing is stored until an
-// upgrade has created the tables.
+// SaveSchemaChanges replaces the changes of a pipeline. A decision stays as long as its change does.
 func (j *Jobs) SaveSchemaChanges(ctx context.Context, found FoundSchemaChanges) error {
 	return j.do(ctx, "save the schema changes of job "+found.JobID, func() (out []db.Statement, err error) {
-		if stores, err := j.storesSchemaChanges(ctx); !stores {
-			return nil, err
-		}
 		stored, err := j.schemaChanges(ctx, "c.owner = ? AND c.pipeline_id = ?", found.Owner, found.Pipeline)
 		if err != nil {
 			return nil, err
@@ -136,14 +131,6 @@ func (j *Jobs) SaveSchemaChanges(ctx context.Context, found FoundSchemaChanges) 
 }
 
 const oneChange = "owner = ? AND pipeline_id = ? AND name = ?"
-
-func (j *Jobs) storesSchemaChanges(ctx context.Context) (bool, error) {
-	_, err := j.query(ctx, "SELECT 1 FROM schema_change LIMIT 0")
-	if errors.Is(err, ErrUpgrading) {
-		return false, nil
-	}
-	return err == nil, err
-}
 
 // saveSchemaChange returns the statements that replace old, which is zero for a table without a change, by c.
 func (j *Jobs) saveSchemaChange(found FoundSchemaChanges, old, c SchemaChange) (out []db.Statement) {
@@ -278,13 +265,10 @@ func (j *Jobs) AcceptedSchemas(ctx context.Context, owner, jobID string, pipelin
 }
 
 // forgetSchemas returns the statements that delete the schema changes and definitions of a saved job.
-func (j *Jobs) forgetSchemas(ctx context.Context, s SavedJob) ([]db.Statement, error) {
-	if stores, err := j.storesSchemaChanges(ctx); !stores {
-		return nil, err
-	}
+func forgetSchemas(s SavedJob) []db.Statement {
 	return []db.Statement{
 		db.S("DELETE FROM schema_change WHERE owner IN (?, ?)", s.Name, s.JobID),
 		db.S("DELETE FROM accepted_schema WHERE owner = ?", s.Name),
 		db.S("DELETE FROM accepted_difference WHERE owner = ?", s.Name),
-	}, nil
+	}
 }

@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	"errors"
 	"strings"
 )
 
@@ -88,11 +87,7 @@ func (j *Jobs) rewriteSealed(ctx context.Context, c sealedColumn, rows string, f
 		with += "''"
 	}
 	where := strings.Join([]string{rows, "instr(" + c.name + ", 'sealed:v1:')"}, " AND ")
-	err := j.rewrite(ctx, column{table: c.table, key: c.key, name: c.name, where: where, with: with}, func(text string, r *row) string {
+	return j.rewrite(ctx, column{table: c.table, key: c.key, name: c.name, where: where, with: with}, func(text string, r *row) string {
 		return f(Sealed{Kind: c.kind, Owner: r.text(), For: r.text(), Text: text})
 	})
-	if errors.Is(err, ErrUpgrading) || lacksColumn(err) { // the schema does not have the column yet
-		return nil
-	}
-	return err
 }

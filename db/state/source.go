@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	"errors"
 
 	"seikan/db"
 )
@@ -19,7 +18,7 @@ const maxSource = 256 << 10
 // SourceOf returns the file of a job's newest run as its author wrote it, or ErrNotFound.
 func (j *Jobs) SourceOf(ctx context.Context, jobID string) (Source, error) {
 	rows, err := j.query(ctx, "SELECT text, format FROM job_source WHERE job_id = ?", jobID)
-	if errors.Is(err, ErrUpgrading) || (err == nil && len(rows) == 0) {
+	if err == nil && len(rows) == 0 {
 		return Source{}, ErrNotFound
 	}
 	if err != nil {
@@ -29,11 +28,8 @@ func (j *Jobs) SourceOf(ctx context.Context, jobID string) (Source, error) {
 }
 
 // keepSource returns the statements that store the file of a job that is submitted. It must come before those that change the
-// job's text: a job that is restored with its stored text keeps its file. Without the table, nothing is stored.
-func (j *Jobs) keepSource(ctx context.Context, s Submit) []db.Statement {
-	if _, err := j.query(db.Stale(ctx), "SELECT 1 FROM job_source LIMIT 0"); err != nil {
-		return nil
-	}
+// job's text: a job that is restored with its stored text keeps its file.
+func keepSource(s Submit) []db.Statement {
 	out := []db.Statement{db.S("DELETE FROM job_source WHERE job_id = ? AND (SELECT text FROM job WHERE id = ?) IS NOT ?", s.ID, s.ID, s.Text)}
 	if s.Source.Text != "" && len(s.Source.Text) <= maxSource {
 		out = append(out, db.S("INSERT INTO job_source(job_id, format, text) VALUES (?, ?, ?) ON CONFLICT (job_id) DO UPDATE SET format = excluded.format, text = excluded.text",

@@ -40,8 +40,6 @@ func (j *Jobs) StartOf(ctx context.Context, key StartKey) (KeyedStart, error) {
 	rows, err := j.query(ctx, `SELECT variables, job_id, COALESCE((SELECT status FROM job WHERE id = job_id), iif(finished, ?, ''))
 		FROM start_key WHERE job = ? AND key = ? AND NOT `+keyIsExpired, string(Finished), key.Job, key.Key, j.keysFrom())
 	switch {
-	case lacksTable(err):
-		return KeyedStart{}, ErrUpgrading
 	case err != nil:
 		return KeyedStart{}, err
 	case len(rows) == 0:
@@ -78,7 +76,7 @@ func (j *Jobs) claimKey(ctx context.Context, s Submit) ([]db.Statement, error) {
 func (j *Jobs) DropUnfinishedKeys(ctx context.Context, name string) error {
 	const unfinished = "FROM start_key WHERE job = ? AND job_id IN (SELECT id FROM job WHERE finish_ms IS NOT NULL AND status <> ?)"
 	rows, err := j.query(ctx, "SELECT 1 "+unfinished, name, string(Finished))
-	if lacksTable(err) {
+	if errors.Is(err, ErrUpgrading) {
 		return nil
 	}
 	if len(rows) == 0 {
@@ -96,7 +94,7 @@ func (j *Jobs) markKeyed(ctx context.Context, ended []EndedJob) error {
 	}
 	rows, err := j.query(ctx, "SELECT job_id FROM job JOIN start_key ON job_id = id WHERE finish_ms BETWEEN ? AND ? AND used_ms >= ?",
 		ended[0].Finished.UnixMilli(), ended[len(ended)-1].Finished.UnixMilli(), j.keysFrom())
-	if lacksTable(err) {
+	if errors.Is(err, ErrUpgrading) {
 		return nil
 	}
 	keyed := map[string]bool{}

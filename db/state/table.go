@@ -3,7 +3,6 @@ package state
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -86,9 +85,6 @@ func (j *Jobs) reportedTables(ctx context.Context, jobID string) ([]Table, error
 	rows, err := j.query(ctx, `SELECT pipeline_id, name, state, since_ms, reason, no_resync, resyncing, (job_id, pipeline_id, name) IN
 		(SELECT job_id, pipeline_id, name FROM table_request WHERE job_id = ? AND failure = ''), prunes
 		FROM source_table WHERE job_id = ? ORDER BY name, pipeline_id`, jobID, jobID)
-	if errors.Is(err, ErrUpgrading) {
-		return nil, nil
-	}
 	var out []Table
 	for _, r := range rows {
 		t := Table{Pipeline: r.number(), Name: r.text(), State: TableState(r.text()), Since: r.time(), Reason: r.text(), NoResync: r.text(),
@@ -116,9 +112,6 @@ func (j *Jobs) CountTables(ctx context.Context) (map[string]TableCounts, error) 
 	// CROSS JOIN keeps SQLite from walking the tables of all jobs that have ended.
 	rows, err := j.query(ctx, `SELECT job.id, t.state, count(*), sum(t.reason <> '')
 		FROM job CROSS JOIN source_table t ON t.job_id = job.id WHERE job.`+live+" GROUP BY 1, 2", args...)
-	if errors.Is(err, ErrUpgrading) {
-		return nil, nil
-	}
 	out := map[string]TableCounts{}
 	for _, r := range rows {
 		id, state := r.text(), TableState(r.text())

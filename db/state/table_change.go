@@ -23,20 +23,11 @@ type RequestChange struct {
 	FailureParts advice.Packed `json:"failure_parts,omitempty"`
 }
 
-// requestsHaveChanges reports whether an upgrade has added the column of RequestChange.
-func (j *Jobs) requestsHaveChanges(ctx context.Context) bool {
-	_, err := j.query(db.Stale(ctx), "SELECT change FROM table_request LIMIT 0")
-	return !lacksColumn(err)
-}
-
 // ReplaceTableRequests deletes some requests of a pipeline and adds others, in one write. It returns ErrConflict if the attempt
-// has been replaced, and ErrUpgrading if the store cannot hold a RequestChange yet.
+// has been replaced.
 func (j *Jobs) ReplaceTableRequests(ctx context.Context, jobID string, pipeline, attempt int64, old, added []TableRequest) error {
 	what := fmt.Sprintf("request tables of pipeline %d of job %s", pipeline, jobID)
 	return j.do(ctx, what, func() ([]db.Statement, error) {
-		if !j.requestsHaveChanges(ctx) {
-			return nil, ErrUpgrading
-		}
 		out, err := j.currentAttempt(ctx, jobID, pipeline, attempt)
 		if err != nil {
 			return nil, err

@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"seikan/db"
@@ -42,9 +41,6 @@ func (j *Jobs) Differences(ctx context.Context) ([]TableCheck, error) {
 // differences has AllTables.
 func (j *Jobs) SaveTableChecks(ctx context.Context, jobID string, began time.Time, differences map[string]string) error {
 	return j.do(ctx, "record the comparison of job "+jobID, func() ([]db.Statement, error) {
-		if _, err := j.query(ctx, hasSavedJobs); errors.Is(err, ErrUpgrading) {
-			return nil, nil
-		}
 		return []db.Statement{db.S(`INSERT INTO table_check SELECT s.name, key, ?, iif(value = '', ?, NULL), value FROM schedule s, json_each(?) WHERE s.job_id = ?
 			ON CONFLICT DO UPDATE SET checked_ms = excluded.checked_ms, equal_ms = COALESCE(excluded.equal_ms, equal_ms), difference = excluded.difference`,
 			ms(began), ms(began), detailOf(differences), jobID),

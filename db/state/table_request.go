@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -27,14 +26,9 @@ type TableRequest struct {
 
 // TableRequests returns the requests for a pipeline that no checkpoint is known to reflect, oldest first.
 func (j *Jobs) TableRequests(ctx context.Context, jobID string, pipeline int64) ([]TableRequest, error) {
-	const rest = ", '', '' FROM table_request WHERE job_id = ? AND pipeline_id = ?"
-	const decisions = ` UNION ALL SELECT request, name, 0, '', 0, '', decision, change_id FROM schema_change
-		WHERE owner = ? AND pipeline_id = ? AND request > 0 ORDER BY 1`
-	rows, err := j.query(ctx, "SELECT number, name, prune, failure, attempt, change"+rest+decisions,
-		jobID, pipeline, jobID, pipeline)
-	if lacksColumn(err) || errors.Is(err, ErrUpgrading) {
-		rows, err = j.query(ctx, "SELECT number, name, prune, failure, attempt, ''"+rest+" ORDER BY 1", jobID, pipeline)
-	}
+	rows, err := j.query(ctx, `SELECT number, name, prune, failure, attempt, change, '', '' FROM table_request WHERE job_id = ? AND pipeline_id = ?
+		UNION ALL SELECT request, name, 0, '', 0, '', decision, change_id FROM schema_change
+		WHERE owner = ? AND pipeline_id = ? AND request > 0 ORDER BY 1`, jobID, pipeline, jobID, pipeline)
 	var out []TableRequest
 	for _, r := range rows {
 		request := TableRequest{Number: r.number(), Table: r.text(), Prune: r.number() != 0, Failure: r.text(), attempt: r.number()}
@@ -130,10 +124,8 @@ func (j *Jobs) RequestResync(ctx context.Context, jobID, table string, prune boo
 			return d, err
 		}
 		d.result = Resync{Table: tables[0].Name, Prunes: []string{}}
-		replace := "DELETE FROM table_request WHERE job_id = ? AND name = ? AND failure = ''"
-		if j.requestsHaveChanges(ctx) { // the source must still learn what a change has left behind
-			replace += " AND change = ''"
-		}
+		// A request with a change stays, because the source must still learn what the change has left behind.
+		const replace = "DELETE FROM table_request WHERE job_id = ? AND name = ? AND failure = '' AND change = ''"
 		d.statements = append(db.Guard("(SELECT version FROM job WHERE id = ?) = ?", jobID, job.Version),
 			db.S(replace, jobID, d.result.Table))
 		for _, t := range tables {
@@ -179,7 +171,7 @@ func (j *Jobs) StopTable(ctx context.Context, jobID string, pipeline, attempt in
 		}
 		guard = append(guard, db.Guard("NOT EXISTS (SELECT 1 FROM table_request WHERE job_id = ? AND pipeline_id = ? AND name = ? AND attempt = ?)", jobID, pipeline, table, attempt)...)
 		out := append(guard, addRequest(jobID, pipeline, TableRequest{Table: table, Failure: storable(failure), attempt: attempt})...)
-		if parts != "" && j.requestsHaveChanges(ctx) {
+		if parts != "" {
 			out = append(out, setChange(jobID, RequestChange{FailureParts: parts}))
 		}
 		return out, nil

@@ -9,9 +9,6 @@ import (
 	"seikan/db"
 )
 
-// ErrUpgrading: the store has no table for this yet. The master adds it once its version has it.
-var ErrUpgrading = errors.New("the cluster is being upgraded: this works once its master runs the new version")
-
 // AdminRole is the role of users who manage others. At least one local admin is always left.
 const AdminRole = "admin"
 

@@ -39,16 +39,10 @@ func (j *Jobs) SetUserGroups(ctx context.Context, by Actor, name string, groups 
 		if u.Provider != "" {
 			return nil, ErrExternal
 		}
-		if _, err := j.query(ctx, hasGroups); err != nil {
-			return nil, err
-		}
 		out := db.Guard("EXISTS (SELECT 1 FROM user WHERE name = ?)", name)
 		return append(out, j.replaceGroups(by, name, groups)...), nil
 	})
 }
-
-// hasGroups fails with ErrUpgrading before the migration that adds groups.
-const hasGroups = "SELECT 1 FROM user_group LIMIT 0"
 
 // replaceGroups returns the statements that give an existing user these distinct groups and no others, with their event.
 func (j *Jobs) replaceGroups(by Actor, name string, groups []string) []db.Statement {

@@ -4,9 +4,6 @@ import (
 	"slices"
 	"testing"
 	"time"
-
-	"seikan/db/local"
-	"seikan/migrations"
 )
 
 func TestOnlyOneFirstAdminIsCreated(t *testing.T) {
@@ -51,38 +48,6 @@ func TestSessionEndsAfterAWeekWithoutUse(t *testing.T) {
 	ok(t, j.EndSession(ctx, "s3"))
 	_, err = j.Session(ctx, "s3")
 	want(t, err, ErrNotFound)
-}
-
-// While the master runs a version without users, its schema has no table for them.
-func TestUsersWaitForTheUpgrade(t *testing.T) {
-	t.Parallel()
-	s, err := local.Open(t.TempDir()+"/state.db", local.Options{Migrations: migrations.All()[:7]})
-	ok(t, err)
-	defer s.Close()
-	j := New(s, ticking(), counting("op-")).WithPause(func(int) time.Duration {
-		t.Error("tried again")
-		return 0
-	})
-	want(t, j.AddUser(t.Context(), Actor{}, User{Name: "ana"}, true), ErrUpgrading)
-	_, err = j.Session(t.Context(), "s")
-	want(t, err, ErrUpgrading)
-}
-
-// TestANewClusterIsNotBeingUpgraded: its master creates the tables a moment after the nodes answer.
-func TestANewClusterIsNotBeingUpgraded(t *testing.T) {
-	t.Parallel()
-	s, err := local.Open(t.TempDir()+"/state.db", local.Options{Migrations: migrations.All()[:0]})
-	ok(t, err)
-	defer s.Close()
-	again := 0
-	j := New(s, ticking(), counting("op-")).WithPause(func(int) time.Duration {
-		again++
-		return 0
-	})
-	want(t, j.AddUser(t.Context(), Actor{}, User{Name: "ana"}, true), errStarting)
-	if again == 0 {
-		t.Error("it was not tried again")
-	}
 }
 
 func TestAnAdminIsAlwaysLeft(t *testing.T) {

@@ -158,7 +158,7 @@ func (a *API) cutoverOf(ctx context.Context, e *entry) (*state.Cutover, error) {
 
 func (a *API) cutoverChecks(ctx context.Context, e *entry, tables []state.Table) (*CutoverChecks, error) {
 	kept, err := a.b.Jobs().KeptRejected(db.Stale(ctx))
-	if err != nil && !errors.Is(err, state.ErrUpgrading) {
+	if err != nil {
 		return nil, err
 	}
 	var rejected int64

@@ -45,7 +45,7 @@ func differenceID(d report.Difference) string {
 // acceptanceOwner returns the name under which the accepted differences of a run are stored.
 func (a *API) acceptanceOwner(ctx context.Context, e *entry) (string, error) {
 	saved, err := a.b.Jobs().SavedJob(db.Stale(ctx), e.job.JobName)
-	if errors.Is(err, state.ErrNotFound) || errors.Is(err, state.ErrUpgrading) {
+	if errors.Is(err, state.ErrNotFound) {
 		return e.job.JobID, nil
 	}
 	return saved.Name, err
@@ -122,9 +122,6 @@ func (a *API) acceptDifference(c *Call) error {
 		Code:               string(current.Differences[at].Code),
 		Table:              current.Differences[at].Table,
 	})
-	if errors.Is(err, state.ErrUpgrading) {
-		return &Problem{Status: http.StatusConflict, Code: "conflict", Detail: "Differences can be accepted when all nodes are upgraded."}
-	}
 	if err != nil {
 		return refused(err)
 	}

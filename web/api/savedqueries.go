@@ -22,9 +22,6 @@ const (
 // savedQueries implements ListSavedQueries.
 func (a *API) savedQueries(c *Call) error {
 	list, err := a.b.Jobs().SavedQueries(db.StaleIfLeaderless(c.ctx(), func() bool { return true }))
-	if errors.Is(err, state.ErrUpgrading) {
-		list, err = nil, nil // there is none yet
-	}
 	if err != nil {
 		return err
 	}
@@ -85,8 +82,6 @@ func savingProblem(err error) error {
 		return &Problem{Status: http.StatusConflict, Code: "name_taken", Detail: "There is another saved query of this name. Choose a different one."}
 	case errors.Is(err, state.ErrNotFound):
 		return &Problem{Status: http.StatusNotFound, Code: "not_found", Detail: "There is no such saved query, or it belongs to somebody else."}
-	case errors.Is(err, state.ErrUpgrading):
-		return &Problem{Status: http.StatusServiceUnavailable, Code: "upgrading", Detail: "The cluster is being upgraded. Queries can be saved once its master runs the new version.", RetryAfterMS: 10000}
 	}
 	return err
 }

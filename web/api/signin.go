@@ -24,9 +24,6 @@ func (c *Call) body(v any) error {
 // access implements GetAccess.
 func (a *API) access(c *Call) error {
 	admin, err := a.cfg.Accounts.Jobs.HasAdmin(c.ctx())
-	if errors.Is(err, state.ErrUpgrading) { // the error appears when somebody signs in
-		admin, err = true, nil
-	}
 	if err != nil {
 		return Explain(err)
 	}
@@ -161,15 +158,10 @@ func Explain(err error) error {
 		p.Status, p.Code = http.StatusConflict, "last_admin"
 	case errors.Is(err, auth.ErrLink):
 		p.Status, p.Code = http.StatusGone, "link_expired"
-	case errors.Is(err, auth.ErrNoKey):
+	case errors.Is(err, auth.ErrNoKey), errors.Is(err, state.ErrStarting):
 		p.Status = http.StatusServiceUnavailable
 		p.Code = "not_ready"
 		p.RetryAfterMS = 5000
-	case errors.Is(err, state.ErrUpgrading):
-		p.Status = http.StatusServiceUnavailable
-		p.Code = "upgrading"
-		p.Detail = "The cluster is being upgraded. Sign-in works once its master runs the new version."
-		p.RetryAfterMS = 10000
 	default:
 		return err
 	}

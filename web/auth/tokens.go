@@ -77,7 +77,7 @@ func (a *Accounts) token(ctx context.Context, secret string) (*Login, error) {
 // latest reads from this node's copy of the store, or from the master if the copy does not have the row yet.
 func latest[T any](ctx context.Context, read func(context.Context) (T, error)) (T, error) {
 	v, err := read(db.Stale(ctx))
-	if errors.Is(err, state.ErrNotFound) || errors.Is(err, state.ErrUpgrading) {
+	if errors.Is(err, state.ErrNotFound) || errors.Is(err, state.ErrStarting) {
 		return read(db.Weak(ctx))
 	}
 	return v, err

@@ -271,8 +271,7 @@ func checkRejectedRows(r state.AlertRule, j *JobFacts, found condition.Set, open
 	kept := found[condition.RejectedRows]
 	tooMany := kept.MostInRun > r.Threshold || j.Rejected > r.Threshold
 	switch {
-	case f.Uncounted && !j.running():
-	case kept.Size == 0 && !f.Uncounted:
+	case kept.Size == 0:
 		return verdict{clear: f.CountedAt.UnixMilli() > open.FiredMS}
 	case tooMany && !j.Saved.Paused:
 		return holds("%d not written to the target", advice.Plain(max(kept.Size, j.Rejected)))

@@ -108,10 +108,6 @@ func TestRejectedRowsAlertUntilNoneIsKept(t *testing.T) {
 			t.Errorf("%s: %+v, want %+v", name, got, c.want)
 		}
 	}
-	running := JobFacts{Run: state.Job{ID: "1", Status: state.Running}, Rejected: 3}
-	if got := checkRejectedRows(rule, &running, nil, state.Alert{}, Facts{Uncounted: true}); got.cause == "" {
-		t.Errorf("during an upgrade: %+v", got)
-	}
 }
 
 func TestASchemaChangeAlertsUntilItIsDecided(t *testing.T) {

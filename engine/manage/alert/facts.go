@@ -19,7 +19,6 @@ type Facts struct {
 	Cleanups  []state.Cleanup          // the oldest first; alerts leave out their problems
 	Kept      []state.KeptRejected     // the oldest first
 	CountedAt time.Time                // Kept includes the rows that were rejected until then
-	Uncounted bool                     // Kept is unknown until all nodes are upgraded
 }
 
 // conditions returns what is wrong at present. Failures are found in Ended instead, so that a later run hides none of them.

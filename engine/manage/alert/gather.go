@@ -177,13 +177,9 @@ func (m *Monitor) addSchemaChanges(ctx context.Context, f *Facts, names savedNam
 }
 
 // addKeptRows adds the rejected rows that are neither written nor discarded.
-func (m *Monitor) addKeptRows(ctx context.Context, f *Facts) error {
+func (m *Monitor) addKeptRows(ctx context.Context, f *Facts) (err error) {
 	if m.CountedAt != nil { // before the counts are read, which are then at least as new
 		f.CountedAt = m.CountedAt()
-	}
-	counts, err := m.Jobs.CountsRejected(ctx)
-	if f.Uncounted = !counts; f.Uncounted {
-		return err
 	}
 	f.Kept, err = m.Jobs.KeptRejected(ctx)
 	for _, k := range f.Kept {

@@ -13,16 +13,13 @@ import (
 	"seikan/engine/runtime/master"
 )
 
-// TestStoredAlertsNeitherFireNorResolveAgain reads open alerts back from the state. Those in the schema of release 0.3.0 have only
+// TestStoredAlertsNeitherFireNorResolveAgain reads open alerts back from the state. Those of release 0.3.0 have only
 // the text of their cause.
 func TestStoredAlertsNeitherFireNorResolveAgain(t *testing.T) {
 	t.Parallel()
-	const (
-		dropDetail = "ALTER TABLE alert DROP COLUMN detail"
-		format4    = `INSERT OR REPLACE INTO alert(id, rule, kind, subject, job_id, cause, progress, fired_ms) VALUES
+	const format4 = `INSERT OR REPLACE INTO alert(id, rule, kind, subject, job_id, cause, progress, fired_ms) VALUES
 			('1', 'stalled', 'stalled', 'orders', '7', 'the job keeps failing, and is retried until it works: a disk is full', 0, 1000),
 			('2', 'sync', 'out_of_sync', 'users', '', 'tables with schema changes that wait for approval: 2', 0, 1000)`
-	)
 	rules := []state.AlertRule{{Name: "stalled", Kind: Stalled}, {Name: "sync", Kind: OutOfSync}}
 	facts := func(orders JobFacts, schemaChanges int) Facts {
 		orders.Run = state.Job{ID: "7", Status: state.Running, Mode: "STREAMING"}
@@ -37,10 +34,8 @@ func TestStoredAlertsNeitherFireNorResolveAgain(t *testing.T) {
 		fires int
 		typed bool
 	}{
-		"fired by 0.3.0, before the migration": {setup: []db.Statement{db.S(dropDetail), db.S(format4)}},
-		"fired by 0.3.0, after the migration":  {setup: []db.Statement{db.S(format4)}},
-		"fired before the migration":           {setup: []db.Statement{db.S(dropDetail)}, fires: 2},
-		"fired after the migration":            {fires: 2, typed: true},
+		"fired by 0.3.0":        {setup: []db.Statement{db.S(format4)}},
+		"fired by this release": {fires: 2, typed: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			jobs := jobsAfter(t, c.setup)

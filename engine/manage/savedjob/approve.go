@@ -123,9 +123,6 @@ func (v *Service) checkWithdrawal(ctx context.Context, p proposal) error {
 		return nil
 	}
 	listed, err := v.Jobs.Deletions(ctx, p.Name)
-	if errors.Is(err, state.ErrUpgrading) { // no deletion can have been requested
-		return nil
-	}
 	if err != nil || len(listed) == 0 {
 		return err
 	}

@@ -89,7 +89,7 @@ func (l Lineage) laterVersion(ctx context.Context, jobID string, ofRun *job.File
 		return nil, false, err
 	}
 	s, err := l.savedJobNamed(ctx, name+path)
-	if err != nil && !errors.Is(err, state.ErrNotFound) && !errors.Is(err, state.ErrUpgrading) {
+	if err != nil && !errors.Is(err, state.ErrNotFound) {
 		return nil, false, err
 	}
 	namesEachRun := s.Name != name+path

@@ -107,7 +107,7 @@ func isSelectedByParameters(ctx context.Context, jobs *state.Jobs, jobID string)
 		return false, err
 	}
 	s, err := jobs.SavedJob(ctx, name+path)
-	if errors.Is(err, state.ErrNotFound) || errors.Is(err, state.ErrUpgrading) {
+	if errors.Is(err, state.ErrNotFound) {
 		return hadParameters(ctx, jobs, jobID)
 	}
 	if err != nil {

@@ -107,10 +107,6 @@ func (v *Service) Remove(ctx context.Context, request RemoveRequest) (Removal, e
 		return r.Removal, err
 	}
 	err = v.Jobs.RemoveSavedJob(ctx, r.Name, r.cleanups...)
-	if errors.Is(err, state.ErrUpgrading) && len(r.cleanups) > 0 {
-		r.giveUpPending()
-		err = v.Jobs.RemoveSavedJob(ctx, r.Name)
-	}
 	if err == nil {
 		r.recordSlots(ctx)
 	}
@@ -183,17 +179,4 @@ func (r *removal) postpone(c state.Cleanup, file state.Job, result verdict) {
 		result.apply(&c, r.Now())
 	}
 	r.cleanups = append(r.cleanups, c)
-}
-
-// giveUpPending corrects the answer for a state store that has no cleanups yet.
-func (r *removal) giveUpPending() {
-	for i, h := range r.Holdings {
-		if h.Outcome == Pending {
-			r.Holdings[i].Outcome = Kept
-			r.Holdings[i].Reason += ", and nothing is retried until all nodes are upgraded"
-		}
-	}
-	for i := range r.Slots {
-		r.Slots[i].Pending = false
-	}
 }

@@ -16,7 +16,6 @@ package savedjob
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"slices"
 	"sync/atomic"
@@ -119,9 +118,6 @@ func viewOf(s state.SavedJob, f schedule.Facts) Job {
 // forEachSavedJob calls do for all saved jobs, without their files.
 func forEachSavedJob(ctx context.Context, jobs *state.Jobs, now time.Time, do func(state.SavedJob, schedule.Facts)) error {
 	all, err := jobs.SavedJobHeads(ctx)
-	if errors.Is(err, state.ErrUpgrading) {
-		return nil
-	}
 	if len(all) == 0 {
 		return err
 	}

@@ -37,9 +37,6 @@ func verificationDue(s state.SavedJob, f schedule.Facts, tables state.TableCount
 // A comparison that is interrupted stays due.
 func (v *Service) Verify(ctx context.Context) error {
 	all, err := v.Jobs.SavedJobsWithVerify(db.Stale(ctx))
-	if errors.Is(err, state.ErrUpgrading) {
-		return nil
-	}
 	for _, s := range all {
 		// The runs are read only for a job that would be due if its last run had finished.
 		ifFinished := schedule.Facts{Now: v.Now(), Last: state.Job{Status: state.Finished}}

@@ -3,7 +3,6 @@ package submit
 import (
 	"cmp"
 	"context"
-	"errors"
 
 	"seikan/db"
 	"seikan/db/state"
@@ -36,7 +35,7 @@ func (j *Job) Group(ctx context.Context, jobs *state.Jobs) (state.RunGroup, erro
 	}
 	out := state.RunGroup{Name: group, Job: name, Claims: name != "" && job.Group == ""}
 	all, err := jobs.SavedJobsOfRun(ctx, name, j.ID)
-	if err != nil && !errors.Is(err, state.ErrUpgrading) {
+	if err != nil {
 		return out, err
 	}
 	for _, saved := range all {

@@ -90,7 +90,7 @@ func (a *Account) storeReport(ctx context.Context, r report.Report) error {
 	if err == nil {
 		a.storedReport.Store(&r)
 	}
-	if errors.Is(err, state.ErrUpgrading) || errors.Is(err, state.ErrConflict) {
+	if errors.Is(err, state.ErrConflict) {
 		return nil
 	}
 	return err

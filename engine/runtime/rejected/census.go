@@ -59,9 +59,6 @@ func (s *Service) recount(ctx context.Context) error {
 }
 
 func (s *Service) count(ctx context.Context) error {
-	if stores, err := s.Jobs.CountsRejected(db.Stale(ctx)); !stores { // the count stays due
-		return err
-	}
 	began := time.Now()
 	counts, err := CountByJob(ctx, s.Blobs)
 	if err != nil {

@@ -3,7 +3,6 @@ package rejected
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -223,7 +222,7 @@ func (s *Service) reportRetry(ctx context.Context, jobID string, objects []objec
 	}
 	for pipeline, byTable := range byPipeline {
 		err := s.Jobs.ReportRetry(ctx, jobID, int64(pipeline), byTable)
-		if err != nil && !errors.Is(err, state.ErrUpgrading) {
+		if err != nil {
 			return fmt.Errorf("the rows are written, but the report still counts them: %w", err)
 		}
 	}

@@ -3,7 +3,6 @@ package revision
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -31,7 +30,7 @@ func (l leftovers) staying(ctx context.Context) ([]change.Deletion, error) {
 		return nil, nil
 	}
 	cleanups, err := l.jobs.Deletions(ctx, l.name) // first, because a cleanup ends after its drop is recorded
-	if err != nil && !errors.Is(err, state.ErrUpgrading) {
+	if err != nil {
 		return nil, err
 	}
 	pending := map[string]bool{}

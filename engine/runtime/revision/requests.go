@@ -3,7 +3,6 @@ package revision
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -32,7 +31,7 @@ func (r *Revision) Apply(ctx context.Context) error {
 	var pending []state.TableRequest
 	if resyncs {
 		stored, err := r.cfg.Jobs.TableRequests(ctx, t.JobID, int64(t.Pipeline))
-		if err != nil && !errors.Is(err, state.ErrUpgrading) {
+		if err != nil {
 			return err
 		}
 		pending = slices.DeleteFunc(stored, func(q state.TableRequest) bool {

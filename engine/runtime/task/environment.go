@@ -3,7 +3,6 @@ package task
 import (
 	"cmp"
 	"context"
-	"errors"
 	"log/slog"
 	"slices"
 	"time"
@@ -225,7 +224,7 @@ func (e Environment) ReportUnstarted(ctx context.Context, cfg CoordinatorConfig)
 		}
 		return e.Jobs.SaveFirstReport(ctx, cfg.Task.JobID, int64(cfg.Pipeline.ID), pc.account.Report())
 	})
-	if err != nil && !errors.Is(err, state.ErrUpgrading) {
+	if err != nil {
 		cfg.Log.Info("the run may have no report", "reason", err)
 	}
 }

@@ -50,7 +50,7 @@ func (e Environment) WatchRequests(ctx context.Context, p *plan.Plan, t plugin.T
 		known.Store(&all)
 		return err
 	}
-	if err := read(ctx); err != nil && !errors.Is(err, state.ErrUpgrading) {
+	if err := read(ctx); err != nil {
 		return nil, fmt.Errorf("read the requests for the tables: %w", err)
 	}
 	follow := e.FollowRequests
@@ -129,7 +129,7 @@ func (e Environment) StopFailedTable(ctx context.Context, p *plan.Plan, t plugin
 	case stop == nil:
 		t.Log.Warn("table failed; the pipeline starts again without it", "table", stopped.Table, "error", err)
 		return stopped
-	case errors.Is(stop, state.ErrConflict), errors.Is(stop, state.ErrUpgrading):
+	case errors.Is(stop, state.ErrConflict):
 		t.Log.Warn("table failed and cannot be stopped alone", "table", stopped.Table, "reason", stop)
 		return err
 	default: // not permanent: the next attempt may reach the state store

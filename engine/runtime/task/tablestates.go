@@ -139,7 +139,7 @@ func (pc *PipelineCoordinator) storeTables(ctx context.Context) {
 		if err != nil {
 			again = time.After(storeTablesAgain)
 		}
-		if !errors.Is(err, state.ErrUpgrading) && !errors.Is(err, state.ErrConflict) {
+		if !errors.Is(err, state.ErrConflict) {
 			failing.Note(ctx, err)
 		}
 		select {
