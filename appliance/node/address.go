@@ -33,11 +33,6 @@ func (s *Server) info() rpc.NodeInfo {
 		Draining:         s.placement.draining(),
 		Restarting:       s.placement.restarting(),
 		Files:            s.files,
-		StateBlobs:       true,
-		ReplacesAtCommit: true,
-		Completes:        true,
-		Resyncs:          true,
-		SavedJobs:        true,
 	}
 }
 

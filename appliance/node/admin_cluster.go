@@ -96,7 +96,7 @@ func (c *clusterAPI) Status(ctx context.Context) (api.ClusterStatus, error) {
 			out.Warnings = append(out.Warnings, w)
 		}
 	}
-	if err := methodKey.Call(ctx, c.peers.ToMaster(), api.Empty{}, &out.Key); err != nil { // no master, or one of an earlier version
+	if err := methodKey.Call(ctx, c.peers.ToMaster(), api.Empty{}, &out.Key); err != nil { // no master
 		c.Log.Debug("the master did not report which jobs wait for the cluster key", "error", err)
 	} else if w := out.Key.Warning(); w != "" {
 		out.Warnings = append(out.Warnings, w)
@@ -115,7 +115,7 @@ func (c *clusterAPI) Status(ctx context.Context) (api.ClusterStatus, error) {
 			n.Heard = v.Heard
 			n.Tasks = v.Tasks
 			n.SlotsUsed = v.Slots
-			n.Usage = usageOf(v)
+			n.Usage = &api.NodeUsage{Subtasks: v.Subtasks, Share: v.Share, ReservedBytes: v.ReservedBytes, MemoryBytes: v.Info.MemoryBytes}
 			n.Restarting = v.Restarting()
 			n.Waits = v.Info.Waits
 			n.CheckpointFolder = v.Info.CheckpointFolder
@@ -142,14 +142,6 @@ func (c *clusterAPI) Status(ctx context.Context) (api.ClusterStatus, error) {
 		out.Warnings = append(out.Warnings, advice)
 	}
 	return out, nil
-}
-
-// usageOf returns nil if the master is of 0.3.0, which passes on none of these numbers.
-func usageOf(v master.NodeView) *api.NodeUsage {
-	if v.Info.Processors == 0 && v.Subtasks == 0 && v.Share == 0 {
-		return nil
-	}
-	return &api.NodeUsage{Subtasks: v.Subtasks, Share: v.Share, ReservedBytes: v.ReservedBytes, MemoryBytes: v.Info.MemoryBytes}
 }
 
 func (p *placement) tagNode(ctx context.Context, q api.NodeRequest) (api.Empty, error) {

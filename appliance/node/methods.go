@@ -7,7 +7,6 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/appliance/cluster"
-	"seikan/appliance/history"
 	"seikan/appliance/schedules"
 	"seikan/db/state"
 	"seikan/engine/foundation/report"
@@ -222,12 +221,6 @@ func (s *Server) masterMethods() []method {
 			return s.services.Rejected.DoHere(state.WithActor(ctx, q.By), q.Request)
 		}),
 		serve(methodHolderTotals, keyAlways, s.record.feed.Since),
-		serveShared(methodCountersAll, keyIfGroups, func() (map[string]map[string]int64, error) {
-			return s.Master.AllCounters()
-		}),
-		serveShared(methodTablesProgress, keyIfGroups, func() (map[string]*master.JobProgress, error) {
-			return s.Master.TableProgress()
-		}),
 	}
 }
 
@@ -249,9 +242,6 @@ func (s *Server) peerMethods() []method {
 		serve(methodSavedPlan, keyIfGroups, s.jobAPI.tryPlanHere),
 		serve(methodConnectionProbe, keyAlways, func(ctx context.Context, q state.Connection) (connection.Result, error) {
 			return s.services.Connections.Probe(ctx, q, s.jobAPI.private), nil
-		}),
-		serve(methodHistorySince, keyIfGroups, func(_ context.Context, q history.Cursor) (history.JournalPage, error) {
-			return s.record.journal.Since(q), nil
 		}),
 		serve(methodHistoryHolding, keyIfGroups, noRequest(s.record.holding)),
 		serve(methodHistoryPart, keyIfGroups, s.record.makePart),

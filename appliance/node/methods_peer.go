@@ -31,10 +31,6 @@ var (
 	methodConsoleLive    = api.NewMethod[api.JobRequest, *master.Live]("console.live")
 	methodRejectedChange = api.NewMethod[rejectedChange, rejected.Result]("rejected.change")
 	methodHolderTotals   = api.NewMethod[history.TotalsRequest, history.Totals]("holder.totals")
-
-	// methodCountersAll and methodTablesProgress feed the history if the master or the caller has release 0.3.0 or earlier.
-	methodCountersAll    = api.NewMethod[api.Empty, map[string]map[string]int64]("counters.all")
-	methodTablesProgress = api.NewMethod[api.Empty, map[string]*master.JobProgress]("tables.progress")
 )
 
 // Methods that a node calls on any other node.
@@ -52,7 +48,6 @@ var (
 	methodServersProbe    = api.NewMethod[[]string, map[string]bool]("servers.probe")
 	methodSavedPlan       = api.NewMethod[savedjob.Trial, savedjob.Outcome]("saved.plan")
 	methodConnectionProbe = api.NewMethod[state.Connection, connection.Result]("connection.probe")
-	methodHistorySince    = api.NewMethod[history.Cursor, history.JournalPage]("history.since")
 	methodHistoryHolding  = api.NewMethod[api.Empty, history.Coverage]("history.holding")
 	methodHistoryPart     = api.NewMethod[partRequest, string]("history.part")
 	methodHistoryPiece    = api.NewMethod[pieceRequest, []byte]("history.piece")

@@ -35,11 +35,10 @@ type record struct {
 	memory  atomic.Int64                  // of the machine
 	keeper  atomic.Pointer[runningKeeper] // nil: this node keeps no history
 	parts   parts
-	read    map[string]history.Cursor // in the journal of each node of an earlier release, by ID
 	// endSampling ends sample and waits for it. It is nil until sample runs.
 	endSampling atomic.Pointer[func()]
-	// feed has the totals while this node is master, and oldFeed those of a master of an earlier release.
-	feed, oldFeed history.Feed
+	// feed has the totals while this node is master.
+	feed history.Feed
 }
 
 // runningKeeper is a keeper while it runs.
@@ -55,7 +54,6 @@ func newRecord(c *core, h *holders, peers *cluster.Peers, info func() rpc.NodeIn
 	r := &record{core: c, info: info, holders: h, gossip: h.gossip, peers: peers, journal: &history.Journal{Life: c.Incarnation},
 		sampler: &history.Sampler{}, meter: rest.NewMeter()}
 	r.feed = history.Feed{Read: r.totalsHere, Reuse: 2 * time.Second}
-	r.oldFeed = history.Feed{Read: r.oldTotals}
 	return r
 }
 
@@ -131,9 +129,7 @@ func (r *record) runKeeper(ctx context.Context, to *views.Writer) error {
 		Self:        r.self,
 		Nodes:       r.nodes,
 		Totals:      r.totals,
-		Collect:     r.collect,
 	}
-	r.read = map[string]history.Cursor{}
 	r.keeper.Store(&runningKeeper{keeper, cluster.RandomID(8), ctx})
 	defer r.keeper.Store(nil)
 	return keeper.Run(ctx)

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"log/slog"
@@ -55,16 +54,11 @@ type Settings struct {
 type Running struct {
 	Rates    map[string]master.JobRate   `json:"rates"`
 	Counters map[string]map[string]int64 `json:"counters"` // with the names of task.Counters.Map
-	Waiting  map[string]string           `json:"waiting"`  // the texts of Waits, which are all that release 0.3.0 has
+	Waiting  map[string]string           `json:"waiting"`  // the texts of Waits
 	Waits    map[string]master.Wait      `json:"waits,omitempty"`
 	Current  master.CurrentCheckpoints   `json:"current_checkpoints,omitzero"`
 
 	tables map[string]state.TableCounts // the API adds them from the state
-}
-
-// waitOf returns what a job waits for.
-func (r Running) waitOf(jobID string) master.Wait {
-	return cmp.Or(r.Waits[jobID], master.WaitOfOldMaster(r.Waiting[jobID]))
 }
 
 // NodeFacts is what is known about the nodes.

@@ -112,7 +112,7 @@ type Node struct {
 	Tasks          []Task   `json:"tasks"`
 	// ConsoleURLs are the origins at which the node serves the console: by its host's name first, or only for its own host.
 	ConsoleURLs []string `json:"console_urls,omitempty"`
-	// Usage is missing for a node that is offline or no worker, and while the master is of 0.3.0.
+	// Usage is missing for a node that is offline or no worker.
 	Usage *NodeUsage `json:"usage,omitempty"`
 	// UnreachableServers are the hosts and ports that other nodes reach and this one does not. It gets their jobs last.
 	UnreachableServers []string `json:"unreachable_servers,omitempty"`

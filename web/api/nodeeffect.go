@@ -162,7 +162,7 @@ func (f nodeChange) remove(all []*entry, live Running) Effect {
 	out := Effect{Allowed: true, Lines: []EffectLine{}}
 	var names []string
 	for _, e := range all {
-		if wait := live.waitOf(e.row.ID); wait.Kind == master.ForNode && wait.Node == f.node.Addr {
+		if wait := live.Waits[e.row.ID]; wait.Kind == master.ForNode && wait.Node == f.node.Addr {
 			names = append(names, e.job.JobName)
 		}
 	}

@@ -205,7 +205,7 @@ func TestPipelineLeavesADrainingNodeFromACheckpoint(t *testing.T) {
 		want(t, "1/1 begins on a:5801 c:5801")
 }
 
-// Workers of 0.3.0 write state blobs and complete sinks only if the task requests it.
+// Workers write state blobs and complete sinks only if the task requests it.
 func TestTasksAreToldToUseStateBlobsAndToComplete(t *testing.T) {
 	t.Parallel()
 	f := facts().node("a").node("b").job("1", state.Running, placed(state.PipelineRunning, time.Second))

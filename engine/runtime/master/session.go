@@ -1,7 +1,6 @@
 package master
 
 import (
-	"context"
 	"errors"
 
 	"google.golang.org/grpc/codes"
@@ -16,7 +15,6 @@ type sessionStream = rpc.Stream[rpc.DesiredTasks, rpc.Report]
 type session struct {
 	instance NodeInstance
 	number   uint64        // among those of its node, from 1
-	changes  bool          // see rpc.Report.Changes
 	push     chan struct{} // makes the session send an answer
 	seq      uint64        // of the newest report that may be answered
 
@@ -46,7 +44,7 @@ func (c *Cluster) Session(stream sessionStream) error {
 			s.instance.Incarnation, s.instance.Node)
 	}
 	defer w.closeSession(s)
-	w.acknowledge(stream.Context(), s, reports[len(reports)-1].Seq)
+	w.acknowledge(s, reports[len(reports)-1].Seq)
 
 	receiveErr := make(chan error, 1)
 	go func() { receiveErr <- w.receiveReports(stream, s) }()
@@ -100,30 +98,16 @@ func (w *workers) receiveReports(stream sessionStream, s *session) error {
 		if !w.handleReport(s, report) {
 			return errors.New("replaced by a newer session of this node or a newer master")
 		}
-		w.acknowledge(stream.Context(), s, report.Seq)
+		w.acknowledge(s, report.Seq)
 	}
 }
 
-// acknowledge has a report answered. For a worker of 0.3.0 the answer is a lease, so it waits for a quorum like a renewal.
-func (w *workers) acknowledge(ctx context.Context, s *session, seq uint64) {
-	answer := func() {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		s.seq = max(s.seq, seq)
-		signal(s.push)
-	}
-	if s.changes {
-		answer()
-		return
-	}
-	granted := w.leases.renew(s.instance, w.now())
-	go func() {
-		select {
-		case <-ctx.Done():
-		case <-granted:
-			answer()
-		}
-	}()
+// acknowledge has a report answered.
+func (w *workers) acknowledge(s *session, seq uint64) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	s.seq = max(s.seq, seq)
+	signal(s.push)
 }
 
 // sendAnswer sends the next message of a session, once the master has made its first decision.
@@ -144,11 +128,8 @@ func (w *workers) answer(s *session) *rpc.DesiredTasks {
 	defer w.deciding.RUnlock()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	out := &rpc.DesiredTasks{Epoch: w.epoch, Generation: w.generation, Seq: s.seq, Paths: w.paths, Changes: s.changes}
-	if !s.changes {
-		out.Lease = w.cluster.Lease.Milliseconds()
-	}
-	out.Partial = s.changes && s.sent != nil
+	out := &rpc.DesiredTasks{Epoch: w.epoch, Generation: w.generation, Seq: s.seq, Paths: w.paths, Changes: true}
+	out.Partial = s.sent != nil
 	if !out.Partial {
 		s.sent = rpc.Assignments{}
 	}

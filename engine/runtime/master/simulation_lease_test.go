@@ -9,13 +9,10 @@ import (
 	"seikan/engine/runtime/worker"
 )
 
-// isOld reports whether the node runs 0.3.0, whose leases travel in the session.
-func (n *simNode) isOld() bool { return n.w.seed%16 == 2 && n.index == 1 }
-
 // renew does what Worker.renewLease and Cluster.Renew do.
 func (sw *simWorker) renew() {
 	n, w := sw.n, sw.n.w
-	if n.leader < 0 || n.isOld() || w.nodes[n.leader].isOld() {
+	if n.leader < 0 {
 		return
 	}
 	m := w.nodes[n.leader]
@@ -97,7 +94,7 @@ func (sw *simWorker) enforce() worker.Standing {
 func (t *simTask) canPause() bool {
 	pausable := t.state == rpc.Running && (t.spec.Role == rpc.Coordinator || t.spec.Role == rpc.Subtask)
 	atRest := t.writes == 0 || t.w.n.w.mutant == mutantPausedWhileWriting
-	return pausable && atRest && !t.w.n.isOld()
+	return pausable && atRest
 }
 
 // resume does what lease.resume does.

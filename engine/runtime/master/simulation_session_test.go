@@ -69,28 +69,19 @@ func (n *simNode) hear(s *simSession, report *rpc.Report) {
 
 // acknowledge does what workers.acknowledge does.
 func (r *simLeadership) acknowledge(p *simPeer, s *simSession, seq uint64) {
-	answer := func() {
-		if p.session != s {
-			return
-		}
-		p.confirmed = max(p.confirmed, seq)
-		if r.orders != nil {
-			r.order(s, p.confirmed)
-		}
-	}
-	if s.changes() {
-		answer()
+	if p.session != s {
 		return
 	}
-	r.renew(NodeInstance{s.id, s.incarnation}, answer)
+	p.confirmed = max(p.confirmed, seq)
+	if r.orders != nil {
+		r.order(s, p.confirmed)
+	}
 }
-
-func (s *simSession) changes() bool { return !s.master.isOld() && !s.worker.n.isOld() }
 
 // order sends a worker all that it shall run.
 func (r *simLeadership) order(s *simSession, confirmed uint64) {
 	w, id := r.n.w, s.id
-	o := &rpc.DesiredTasks{Epoch: r.epoch, Generation: r.number, Seq: confirmed, Lease: w.lease.Milliseconds(), Paths: r.paths, Changes: s.changes()}
+	o := &rpc.DesiredTasks{Epoch: r.epoch, Generation: r.number, Seq: confirmed, Paths: r.paths}
 	o.Tasks = slices.Collect(maps.Values(r.orders.byNode[NodeInstance{id, s.incarnation}]))
 	if w.mutant == mutantUnknownNode && !r.decided[id] {
 		o.Tasks = nil

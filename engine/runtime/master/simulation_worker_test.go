@@ -105,7 +105,7 @@ func (sw *simWorker) report() {
 	s.seq++
 	s.sent[s.seq] = sw.wall()
 	r := &rpc.Report{Node: rpc.NodeInfo{ID: sw.n.id, Incarnation: sw.n.incarnation(), Addr: sw.n.addr, Role: "master_and_worker", Slots: sw.n.slots, Draining: sw.n.draining,
-		Restarting: sw.n.draining && sw.n.restarting, Processors: sw.n.processors, Volumes: true, Completes: true, Waits: sw.n.waits()},
+		Restarting: sw.n.draining && sw.n.restarting, Processors: sw.n.processors, Volumes: true, Waits: sw.n.waits()},
 		Seq: s.seq, Epoch: sw.rules.Epoch(), ObservedGeneration: sw.rules.ObservedGeneration(), Volumes: maps.Clone(sw.volumes.names)}
 	r.Node.Busy = sw.isStarved()
 	for _, t := range sw.tasks {
@@ -158,11 +158,7 @@ func (sw *simWorker) take(s *simSession, o *rpc.DesiredTasks) {
 		sw.wake() // the master waits to be confirmed
 	}
 	sw.enforce()
-	obey, endPaused := sw.rules.Accept(&order, sent, sw.wall())
-	if endPaused && w.mutant != mutantLeaseIgnored {
-		sw.stopAll("the lease expired")
-	}
-	if !obey {
+	if !sw.rules.Accept(&order, sent, sw.wall()) {
 		return
 	}
 	sw.ask(order.Paths)

@@ -64,15 +64,6 @@ func (w Wait) messageWith(parts advice.Packed) *advice.Message {
 	return detail
 }
 
-// WaitOfOldMaster converts the answer of a master of release 0.3.0, which has only the text. It recognizes only ForNode.
-func WaitOfOldMaster(text string) Wait {
-	rest, isForNode := strings.CutPrefix(text, "waiting for node ")
-	if addr, why, found := strings.Cut(rest, ": "); isForNode && found {
-		return waitForNode(addr, why)
-	}
-	return Wait{Detail: text}
-}
-
 // ofVertex decodes a field that may begin with the name of a vertex and a separator. Release 0.3.0 stores PipelineSummary.NodeBound
 // and sends TaskReport.Activity in this form.
 func ofVertex(field, separator string) *advice.Message {

@@ -93,7 +93,7 @@ func (w *workers) openSession(first *rpc.Report) *session {
 	if n.firstSession[instance.Incarnation] == 0 {
 		n.firstSession[instance.Incarnation] = n.sessions
 	}
-	return &session{instance: instance, number: n.sessions, changes: first.Changes, push: make(chan struct{}, 1)}
+	return &session{instance: instance, number: n.sessions, push: make(chan struct{}, 1)}
 }
 
 // admit makes s its node's session and stores its first reports; false when a later session or process has been admitted.

@@ -20,7 +20,7 @@ func (f askError) Error() string { return f.text }
 func (f askError) Unwrap() error { return f.err }
 
 const (
-	// partsTrailer has the parts of an error of Ask. Release 0.3.0 neither sends nor reads it.
+	// partsTrailer has the parts of an error of Ask.
 	partsTrailer   = "parts-bin"
 	longestTrailer = 3000 // bytes, well within gRPC's limit for headers
 )

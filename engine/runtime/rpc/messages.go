@@ -72,7 +72,7 @@ type TaskSpec struct {
 	// StateBlobs allows the coordinator's checkpoints to store large state in separate objects: every node can
 	// read them. (checkpoint.StateBlob)
 	StateBlobs bool `json:"pieces,omitempty"`
-	// Completes is plugin.Task.Completes: every node has NodeInfo.Completes.
+	// Completes is plugin.Task.Completes.
 	Completes bool `json:"completes,omitempty"`
 	// Lost indicates that the task must stop, because the master has declared a node of its attempt lost. The task stays assigned
 	// until that is recorded: a worker that had forgotten the task could be asked by the next master to start it again.
@@ -131,7 +131,7 @@ type TaskReport struct {
 	SinceGeneration uint64    `json:"-"`
 	Assigned        time.Time `json:"-"` // when its worker received it
 	RunNo           int64     `json:"-"` // of its TaskSpec
-	// StopReason is why the worker has stopped the task. Nodes of 0.3.0 report none.
+	// StopReason is why the worker has stopped the task.
 	StopReason string `json:"stop_reason,omitempty"`
 }
 
@@ -149,7 +149,7 @@ type NodeInfo struct {
 	Draining    bool              `json:"draining,omitempty"`
 	// Restarting indicates that a draining node has announced its return, so its streaming pipelines wait for it.
 	Restarting bool `json:"restarting,omitempty"`
-	// Processors is the number that the node may use; 0 up to 0.3.0.
+	// Processors is the number that the node may use.
 	Processors int `json:"processors,omitempty"`
 	// Busy indicates that the node has used nearly all of its processor time in the last second. Nodes of 0.4.0 never set it.
 	Busy bool `json:"busy,omitempty"`
@@ -157,22 +157,11 @@ type NodeInfo struct {
 	// steps, so that an idle node reports nothing. Both are 0 up to 0.4.0.
 	Millicores int `json:"millicores,omitempty"`
 	CPU        int `json:"cpu,omitempty"`
-	// Release is release.Current of its program; "" up to 0.2.0.
+	// Release is release.Current of its program.
 	Release string `json:"release,omitempty"`
 	// Files identifies the file tree that the node sees: nodes with the same value see the same files. ""
 	// matches no other node.
 	Files string `json:"files,omitempty"`
-	// StateBlobs indicates that the node reads checkpoints with state in separate objects. Only nodes of 0.3.0 read this
-	// flag and the next four, and hold work back without them.
-	StateBlobs bool `json:"pieces,omitempty"`
-	// ReplacesAtCommit indicates that the node replaces old data in the first commit of a job, not at its start.
-	ReplacesAtCommit bool `json:"replaces_at_commit,omitempty"`
-	// Completes indicates that the node calls a plugin.Completer at the end of a pipeline.
-	Completes bool `json:"completes,omitempty"`
-	// Resyncs indicates that the node knows env.mirror, and serves plugin.Task.Requests.
-	Resyncs bool `json:"resyncs,omitempty"`
-	// SavedJobs indicates that the node knows named connections, alerts, and saved jobs without a schedule.
-	SavedJobs bool `json:"saved_jobs,omitempty"`
 	// Volumes indicates that the node answers DesiredTasks.Paths.
 	Volumes bool `json:"volumes,omitempty"`
 	// CheckpointFolder identifies the directory that holds its checkpoints; "" if that is unknown or a service.
@@ -195,8 +184,7 @@ type Report struct {
 	Tasks              []TaskReport `json:"tasks"`
 	// Volumes are the volumes of DesiredTasks.Paths.
 	Volumes map[string]string `json:"volumes,omitempty"`
-	// Changes indicates that the worker takes partial answers, and sends a Renewal for its lease. For a worker of 0.3.0, each
-	// report is a renewal.
+	// Changes is always set. Without it, a master of 0.4.0 would take each report for a renewal of the lease.
 	Changes bool `json:"changes,omitempty"`
 	// Partial indicates that Node and Tasks have only what has changed in this session, see TaskReport.Since.
 	Partial bool `json:"partial,omitempty"`
@@ -211,15 +199,14 @@ const NetworkVolume = "net "
 type DesiredTasks struct {
 	Epoch      int64  `json:"epoch"`
 	Generation uint64 `json:"number,omitempty"` // increases within an epoch; a lower one than applied arrived late
-	// Seq is the report that this message answers, or 0. Without Changes, a Lease counts from when that report was sent.
+	// Seq is the report that this message answers, or 0.
 	Seq   uint64     `json:"seq"`
-	Lease int64      `json:"lease_ms,omitempty"`
 	Tasks []TaskSpec `json:"tasks"`
 	Deny  string     `json:"deny,omitempty"` // why this worker gets no tasks
 	// Paths are the paths whose volumes the worker should name. Nodes that give the same name have the same
 	// files there; "" matches no other node. A name lasts as long as the mount.
 	Paths []string `json:"paths,omitempty"`
-	// Changes accepts Report.Changes. A master of 0.3.0 does not set it.
+	// Changes is always set. Without it, a worker of 0.4.0 would expect its lease in this message.
 	Changes bool `json:"changes,omitempty"`
 	// Partial indicates that Tasks and Gone are the changes since the last message of this session, see Assignments.
 	Partial bool      `json:"partial,omitempty"`

@@ -6,10 +6,8 @@ import (
 	"fmt"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/encoding"
 	"google.golang.org/grpc/metadata"
-	"google.golang.org/grpc/status"
 
 	"seikan/engine/foundation/advice"
 )
@@ -126,12 +124,9 @@ func OpenSession(ctx context.Context, conn grpc.ClientConnInterface) (Stream[Rep
 	return Stream[Report, DesiredTasks]{s}, err
 }
 
-// Renew asks the master for a lease. The grant is zero if the master runs 0.3.0, which grants leases in the session.
+// Renew asks the master for a lease.
 func Renew(ctx context.Context, conn grpc.ClientConnInterface, r Renewal) (grant Grant, err error) {
 	err = conn.Invoke(ctx, "/"+serviceName+"/Renew", &r, &grant, Call)
-	if status.Code(err) == codes.Unimplemented {
-		return Grant{}, nil
-	}
 	return grant, err
 }
 

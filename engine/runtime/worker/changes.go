@@ -24,7 +24,7 @@ func (w *Worker) nextReport(s *session, sample bool) *rpc.Report {
 		ObservedGeneration: rules.ObservedGeneration(),
 		Volumes:            maps.Clone(w.volumes.names),
 		Changes:            true,
-		Partial:            s.changes,
+		Partial:            s.answered,
 	}
 	if node := w.nodeInfo(); !r.Partial || !reflect.DeepEqual(node, s.node) {
 		r.Node = node

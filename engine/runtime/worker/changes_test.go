@@ -12,12 +12,12 @@ func TestReportsHaveOnlyWhatHasChanged(t *testing.T) {
 	w.cfg.Info = func() rpc.NodeInfo { return rpc.NodeInfo{ID: "n"} }
 	r.restoredCounters = map[string]int64{"a": 1, "b": 0}
 	s := newSession()
-	for range 2 { // for a master of 0.3.0
+	for range 2 { // until the master answers
 		if got := w.nextReport(s, false); got.Partial || got.Node.ID != "n" || len(got.Tasks[0].Counters) != 2 {
 			t.Errorf("a complete report is %+v", got)
 		}
 	}
-	s.changes = true
+	s.answered = true
 	if got := w.nextReport(s, true); !got.Partial || got.Node.ID != "" || len(got.Tasks) != 0 {
 		t.Errorf("without a change, the report is %+v", got)
 	}

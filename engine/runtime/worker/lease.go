@@ -116,15 +116,7 @@ func (l *lease) accept(desired *rpc.DesiredTasks, sent time.Time) (obey bool) {
 	defer l.mu.Unlock()
 	now := l.now()
 	l.enforce(now)
-	before := l.rules.renewed
-	obey, endPaused := l.rules.Accept(desired, sent, now)
-	if l.rules.renewed.After(before) {
-		l.renewals++
-	}
-	if endPaused {
-		l.stopAll("the lease expired")
-	}
-	return obey
+	return l.rules.Accept(desired, sent, now)
 }
 
 // current returns a copy of the rules.
@@ -204,7 +196,7 @@ func (w *Worker) renewLease(ctx context.Context, addr string) error {
 		if err != nil {
 			return err
 		}
-		if grant.Lease > 0 && w.lease.renew(grant, sent) != Confirmed {
+		if w.lease.renew(grant, sent) != Confirmed {
 			w.reportSoon() // the answer confirms the tasks
 		}
 		if err := clock.Sleep(ctx, w.lease.interval()-w.now().Sub(sent)); err != nil {

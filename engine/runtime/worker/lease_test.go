@@ -160,11 +160,10 @@ func TestPausedTaskContinuesOnlyIfItIsConfirmed(t *testing.T) {
 		answer    rpc.DesiredTasks
 		continues bool
 	}{
-		"confirmed":       {30 * time.Second, rpc.DesiredTasks{Changes: true, Tasks: tasks}, true},
-		"after a minute":  {time.Minute, rpc.DesiredTasks{Changes: true, Tasks: tasks}, false},
-		"reassigned":      {time.Second, rpc.DesiredTasks{Changes: true}, false},
-		"declared lost":   {time.Second, rpc.DesiredTasks{Changes: true, Tasks: []rpc.TaskSpec{{TaskKey: tasks[0].TaskKey, Lost: true}}}, false},
-		"master of 0.3.0": {time.Second, rpc.DesiredTasks{Lease: 8000, Tasks: tasks}, false},
+		"confirmed":      {30 * time.Second, rpc.DesiredTasks{Changes: true, Tasks: tasks}, true},
+		"after a minute": {time.Minute, rpc.DesiredTasks{Changes: true, Tasks: tasks}, false},
+		"reassigned":     {time.Second, rpc.DesiredTasks{Changes: true}, false},
+		"declared lost":  {time.Second, rpc.DesiredTasks{Changes: true, Tasks: []rpc.TaskSpec{{TaskKey: tasks[0].TaskKey, Lost: true}}}, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			w, r := writing(t)

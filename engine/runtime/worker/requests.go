@@ -4,13 +4,9 @@ import (
 	"context"
 	"sync"
 
-	"seikan/db"
 	"seikan/engine/foundation/clock"
 	"seikan/engine/runtime/task"
 )
-
-// unannounced stands for rpc.TaskSpec.Requests under a master of 0.3.0, which does not send it. Every node has a replica then.
-const unannounced = -1
 
 // announcements tell a task when the requests for its job have changed.
 type announcements struct {
@@ -50,8 +46,6 @@ func (r *runningTask) followRequests(ctx context.Context, read func(context.Cont
 			case <-changed:
 			}
 			continue
-		case number == unannounced:
-			_ = read(db.Stale(ctx)) // read again soon
 		case read(ctx) == nil:
 			known = number
 			continue

@@ -95,19 +95,17 @@ func (r *Rules) Renew(grant rpc.Grant, sent, now time.Time) bool {
 }
 
 // Accept takes in desired tasks that answer the report sent at sent, which is zero if they answer none.
-//
-//   - obey is false if they come from a replaced master (Invariant 6), or a newer generation was applied already.
-//   - endPaused reports that the paused tasks must end, because a master of 0.3.0 cannot confirm them.
+// obey is false if they come from a replaced master (Invariant 6), or a newer generation was applied already.
 //
 // They confirm the tasks that they assign if the worker has held its lease without a gap since it sent that report. The master has
 // then withdrawn every attempt for which it took this node for lost, and cannot do so again before the lease expires.
-func (r *Rules) Accept(desired *rpc.DesiredTasks, sent, now time.Time) (obey, endPaused bool) {
+func (r *Rules) Accept(desired *rpc.DesiredTasks, sent, now time.Time) (obey bool) {
 	deposed := desired.Epoch < r.newest
 	overtaken := desired.Epoch == r.epoch && desired.Generation < r.generation
 	if deposed || overtaken {
-		return false, false
+		return false
 	}
-	wasConfirmed := r.Check(now) == Confirmed
+	r.Check(now)
 	r.newest = desired.Epoch
 	r.epoch = desired.Epoch
 	r.generation = desired.Generation
@@ -115,11 +113,8 @@ func (r *Rules) Accept(desired *rpc.DesiredTasks, sent, now time.Time) (obey, en
 		r.answered = sent
 	}
 	confirms := !sent.Before(r.heldSince)
-	if !desired.Changes {
-		confirms = r.Renew(rpc.Grant{Epoch: desired.Epoch, Lease: desired.Lease}, sent, now)
-	}
 	if confirms && now.Before(r.Expires()) {
 		r.standing = Confirmed
 	}
-	return true, !desired.Changes && !wasConfirmed
+	return true
 }

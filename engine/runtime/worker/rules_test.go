@@ -53,8 +53,8 @@ func TestOnlyAnAnswerUnderTheNewLeaseResumesTasks(t *testing.T) {
 	r.Renew(grant(6), at(21), at(21))
 	r.Accept(answer(5, 12), at(20.5), at(21))
 	r.want(t, 21, Paused)
-	if obey, endPaused := r.Accept(answer(6, 1), at(21), at(22)); !obey || endPaused {
-		t.Errorf("obey %v, end the paused tasks %v", obey, endPaused)
+	if !r.Accept(answer(6, 1), at(21), at(22)) {
+		t.Error("the new master is not obeyed")
 	}
 	r.want(t, 22, Confirmed)
 }
@@ -88,20 +88,6 @@ func TestOnlyNodeNeedsNoLease(t *testing.T) {
 	r.want(t, 30, Paused)
 }
 
-func TestOldMasterRenewsInTheSessionAndConfirmsNothing(t *testing.T) {
-	t.Parallel()
-	r := confirmedAtZero()
-	old := &rpc.DesiredTasks{Epoch: 6, Lease: 8000}
-	if obey, endPaused := r.Accept(old, at(5), at(6)); !obey || endPaused {
-		t.Errorf("obey %v, end the paused tasks %v", obey, endPaused)
-	}
-	r.want(t, 11.7, Confirmed)
-	if obey, endPaused := r.Accept(old, at(20), at(20)); !obey || !endPaused {
-		t.Errorf("after the expiry: obey %v, end the paused tasks %v", obey, endPaused)
-	}
-	r.want(t, 20, Confirmed)
-}
-
 // Invariant 6.
 func TestOutdatedDesiredTasksAreRefused(t *testing.T) {
 	t.Parallel()
@@ -118,7 +104,7 @@ func TestOutdatedDesiredTasksAreRefused(t *testing.T) {
 		{"a new master, which counts anew", 6, 1, true},
 	} {
 		r := confirmedAtZero()
-		obey, _ := r.Accept(&rpc.DesiredTasks{Epoch: c.epoch, Generation: c.generation, Lease: 8000}, at(1), at(1))
+		obey := r.Accept(answer(c.epoch, c.generation), at(1), at(1))
 		if obey != c.obey {
 			t.Errorf("%s: obey %v", c.what, obey)
 		}

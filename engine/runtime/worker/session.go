@@ -53,7 +53,7 @@ func (w *Worker) withMaster(ctx context.Context, talk func(ctx context.Context, 
 type session struct {
 	seq      uint64
 	sentAt   map[uint64]time.Time // of the reports that the master may still answer
-	changes  bool                 // the master has set rpc.DesiredTasks.Changes
+	answered bool                 // by the master, so further reports are partial
 	node     rpc.NodeInfo         // as last sent
 	reported map[rpc.TaskKey]*sentTask
 	assigned rpc.Assignments
@@ -98,7 +98,7 @@ func (w *Worker) runSession(ctx context.Context, addr string) error {
 			return errors.Join(err, context.Cause(ctx))
 		}
 		w.apply(desired, s)
-		if first { // it has told whether the master takes partial reports
+		if first { // the next report shows the master its epoch
 			go func() { cancel(w.sendReports(ctx, stream, s)) }()
 		}
 	}
@@ -112,9 +112,6 @@ func (w *Worker) sendReports(ctx context.Context, stream rpc.Stream[rpc.Report, 
 		report := w.nextReport(s, sample)
 		if err := stream.Send(report); err != nil {
 			return err
-		}
-		if !report.Partial { // a master of 0.3.0 decodes all tasks each time, while leases wait
-			_ = clock.Sleep(ctx, min(time.Duration(len(report.Tasks))*time.Millisecond, w.lease.interval())) // ctx is checked below
 		}
 		select {
 		case <-ctx.Done():

@@ -169,7 +169,7 @@ func (w *Worker) Run(ctx context.Context) error {
 func (w *Worker) apply(desired *rpc.DesiredTasks, s *session) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	s.changes = desired.Changes
+	s.answered = true
 	s.assigned.Apply(desired)
 	w.reportAnswered(s, desired.Seq)
 	if !w.lease.accept(desired, s.take(desired.Seq)) {
@@ -196,9 +196,6 @@ func (w *Worker) reconcile(s *session) {
 		w.startAll(start)
 	}
 	for key, spec := range s.assigned {
-		if !s.changes {
-			spec.Requests = unannounced
-		}
 		if r := w.tasks[key]; r != nil {
 			r.follow(spec)
 		}
