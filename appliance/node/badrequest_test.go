@@ -118,7 +118,7 @@ func TestBadRequestsAreAnsweredAlikeByEveryNode(t *testing.T) {
 		_, _ = io.Copy(io.Discard, answer.Body)
 		_ = answer.Body.Close()
 	}
-	members, err := c.nodes[1].restBackend().Members(t.Context())
+	members, err := (restBackend{c.nodes[1]}).Members(t.Context())
 	if err != nil || len(members) != 3 {
 		t.Fatalf("members are %+v (%v)", members, err)
 	}

@@ -108,7 +108,7 @@ func TestFullStateRefusesSubmitsAndSaysWhatToDo(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = s.restBackend().Submit(t.Context(), j)
+	_, err = (restBackend{s}).Submit(t.Context(), j)
 	var f *rest.Failure
 	if !errors.As(err, &f) || f.Status != 507 || !strings.Contains(f.Message, "seatunnel.seikan.state.max-bytes") {
 		t.Errorf("answer is %v", err)
@@ -126,10 +126,10 @@ func TestFullStateRefusesSubmitsAndSaysWhatToDo(t *testing.T) {
 	if st, err := s.clusterAPI.Status(t.Context()); err != nil || len(st.Warnings) != 1 || !strings.Contains(st.Warnings[0], "max-bytes") {
 		t.Errorf("the status warns of %q (%v)", st.Warnings, err)
 	}
-	if got := s.restBackend().Pool(t.Context()); got.Rejected != 2 {
+	if got := (restBackend{s}).Pool(t.Context()); got.Rejected != 2 {
 		t.Errorf("the pool is %+v", got)
 	}
-	if facts := s.restBackend().Facts(t.Context()); facts.StateBytes <= 0 || facts.Epoch != 1 || facts.Renewals == 0 || !facts.Master {
+	if facts := (restBackend{s}).Facts(t.Context()); facts.StateBytes <= 0 || facts.Epoch != 1 || facts.Renewals == 0 || !facts.Master {
 		t.Errorf("facts are %s", fmt.Sprintf("%+v", facts))
 	}
 }

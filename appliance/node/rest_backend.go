@@ -27,8 +27,6 @@ import (
 // restBackend implements rest.Backend.
 type restBackend struct{ s *Server }
 
-func (s *Server) restBackend() rest.Backend { return restBackend{s} }
-
 func hostPort(addr string) (string, int) {
 	host, port, err := net.SplitHostPort(addr)
 	n, numeric := strconv.Atoi(port)

@@ -155,7 +155,7 @@ func TestSealedJobsWaitForTheKey(t *testing.T) {
 		if b, err := l.node.uploads.backupsHere(t.Context(), api.Empty{}); l.backups != nil && (err != nil || b == nil || !strings.Contains(b.Warning(), l.keyFile())) {
 			t.Errorf("%s: nothing says that the state is not backed up: %+v, %v", name, b, err)
 		}
-		if f := l.node.restBackend().Facts(t.Context()); l.backups != nil && (f.BackupAge == nil || *f.BackupAge <= api.BackupsBehind) {
+		if f := (restBackend{l.node}).Facts(t.Context()); l.backups != nil && (f.BackupAge == nil || *f.BackupAge <= api.BackupsBehind) {
 			t.Errorf("%s: no alarm goes off: %v", name, f.BackupAge)
 		}
 		secret := `{"env":{},"source":[{"plugin_name":"FakeSource","schema":{"fields":{"n":"int"}}}],"sink":[{"plugin_name":"Assert","password":"geheim","rules":{"row_rules":[{"rule_type":"MIN_ROW","rule_value":0}]}}]}`

@@ -28,7 +28,7 @@ func TestTheMasterKnowsOfANodeWhatWasAnswered(t *testing.T) {
 		return i
 	}
 	for _, zone := range []string{"a", "b"} {
-		if err := node.restBackend().UpdateTags(ctx, map[string]string{"zone": zone}); err != nil {
+		if err := (restBackend{node}).UpdateTags(ctx, map[string]string{"zone": zone}); err != nil {
 			t.Fatal(err)
 		}
 		if got := known().Tags["zone"]; got != zone {

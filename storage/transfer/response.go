@@ -52,10 +52,5 @@ func Summarize(message string, secrets ...string) string {
 	return strings.TrimSpace(line)
 }
 
-// EscapePath escapes all but unreserved characters and slashes, so that no server reads a key differently.
-func EscapePath(key string) string {
-	return strings.ReplaceAll(strings.ReplaceAll(url.QueryEscape(key), "+", "%20"), "%2F", "/")
-}
-
 // EscapeQuery returns sorted parameters in the form that signatures cover.
 func EscapeQuery(query url.Values) string { return strings.ReplaceAll(query.Encode(), "+", "%20") }

@@ -11,11 +11,11 @@ func TestAPostponedBarrierTimesOutOnlyWhenItsSubtaskIsSilent(t *testing.T) {
 	p.Step(time.Second, Allocated{Checkpoint: 1, Try: 1})
 	for now := 2 * time.Second; now <= time.Minute; now += time.Second {
 		decisions := append(p.Step(now, Tick{}), p.Step(now, Ack{Checkpoint: 1, Change: Postponed})...)
-		if len(decisions) > 0 || p.Pending() != 1 {
+		if len(decisions) > 0 || p.pending == nil {
 			t.Fatalf("after %v: %+v", now, decisions)
 		}
 	}
-	if p.Step(time.Minute+2*time.Second, Tick{}); p.Pending() != 0 {
+	if p.Step(time.Minute+2*time.Second, Tick{}); p.pending != nil {
 		t.Error("the checkpoint is still pending")
 	}
 }

@@ -104,14 +104,6 @@ func NewProtocol(cfg Config, now time.Duration) *Protocol {
 	return &Protocol{cfg: cfg, nextPeriodic: now + cfg.Interval}
 }
 
-// Pending is the number of the pending checkpoint, or 0.
-func (p *Protocol) Pending() int64 {
-	if p.pending == nil {
-		return 0
-	}
-	return p.pending.id
-}
-
 // Step takes one event and returns what to do, in order. It ignores late answers about an aborted checkpoint.
 func (p *Protocol) Step(now time.Duration, e Event) []Decision {
 	if p.ended {

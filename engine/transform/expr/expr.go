@@ -1,6 +1,7 @@
 // Package expr compiles SQL expressions and evaluates them over batches, a column at a time.
 //
-//	c, err := expr.ParseCondition("UPPER(name) LIKE 'A%'", schema, expr.ZETA)
+//	e, err := syntax.ParseExpr("UPPER(name) LIKE 'A%'")
+//	c, err := expr.CompileCondition(e, schema, expr.ZETA)
 //	keep, err := c.Keep(ctx, batch, nil)
 //
 // There is one dialect, which follows the SQL standard. The mode only decides what two operators do with null.
@@ -8,7 +9,6 @@ package expr
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -141,20 +141,6 @@ func CompileCondition(e syntax.Expr, schema *record.Schema, mode Mode) (*Conditi
 		return nil, at(e, "a condition must be BOOLEAN; %s is %s", e, typeName(p.root.typ))
 	}
 	return &Condition{p}, nil
-}
-
-// ParseCondition parses and compiles a predicate. Its errors have line and column.
-func ParseCondition(text string, schema *record.Schema, mode Mode) (*Condition, error) {
-	e, err := syntax.ParseExpr(text)
-	if err != nil {
-		return nil, err
-	}
-	c, err := CompileCondition(e, schema, mode)
-	var mistake *syntax.Error
-	if errors.As(err, &mistake) {
-		err = syntax.ErrorAt(text, mistake.At, "%s", mistake.Problem)
-	}
-	return c, err
 }
 
 // WithEnv works like Program.WithEnv.

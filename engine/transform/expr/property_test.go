@@ -270,25 +270,6 @@ func TestConditionsKeepWhatIsTrue(t *testing.T) {
 	}
 }
 
-func TestConditionsOfTextsNameLineAndColumn(t *testing.T) {
-	t.Parallel()
-	b := sample(t)
-	c, err := ParseCondition("s LIKE 'H%'", b.Schema, ANSI)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if keep, err := c.Keep(context.Background(), b, nil); err != nil || !keep[0] {
-		t.Errorf("%v %v", keep, err)
-	}
-	for text, want := range map[string]string{
-		"i = 1 AND\n nope = 2": "line 2, column 2: can't find field [nope]", "i = ": "line 1, column 5", "i + 1": "line 1, column 1: a condition must be BOOLEAN",
-	} {
-		if _, err := ParseCondition(text, b.Schema, ZETA); err == nil || !strings.HasPrefix(err.Error(), want) {
-			t.Errorf("%s: %v, want %s", text, err, want)
-		}
-	}
-}
-
 func TestTheClockIsReadOnceABatch(t *testing.T) {
 	t.Parallel()
 	b := sample(t)

@@ -130,22 +130,9 @@ func (s *sink) writersLedger(ctx context.Context, conn *sql.Conn, task plugin.Ta
 	return l, err
 }
 
-// LedgerDDL returns the statement that creates the ledger table of a Jdbc sink with is_exactly_once, for users whose
-// jobs must not create tables. For other sinks, it returns "".
-func LedgerDDL(opts *option.Values) (string, error) {
-	if !opts.Given("is_exactly_once") || !opts.Bool("is_exactly_once") {
-		return "", nil
-	}
-	_, d, err := connection.Parse(plugin.Job{}, opts, true)
-	if err != nil {
-		return "", err
-	}
-	return d.LedgerDDL(opts.String("ledger_table")), nil
-}
-
 var _ plugin.LedgerSink = (*sink)(nil)
 
-// LedgerDDL returns the same statement for a planned sink. `seikan check` prints it.
+// LedgerDDL returns the statement that creates a required ledger, for users whose jobs must not create tables. `seikan check` prints it.
 func (s *sink) LedgerDDL() string {
 	if !s.required {
 		return ""

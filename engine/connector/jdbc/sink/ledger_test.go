@@ -318,13 +318,17 @@ func TestEmptyBatchesMoveThePosition(t *testing.T) {
 	jdbctest.WantRows(t, jdbctest.Rows(t, path, "SELECT position_rows, done FROM seikan_ledger WHERE split_id = 's'"), "10|1")
 }
 
+func ledgerDDL(t *testing.T, path, options string) string {
+	t.Helper()
+	return mustSink(t, path, plugintest.Schema(), options).(plugin.LedgerSink).LedgerDDL()
+}
+
 func TestLedgerDDLIsWhatTheSinkCreates(t *testing.T) {
 	t.Parallel()
 	path := t.TempDir() + "/out.db"
-	values := jdbctest.Options(t, Spec(), path, exactlyOnce+"ledger_table = \"my ledger\"")
-	ddl, err := LedgerDDL(values)
-	if err != nil || !strings.Contains(ddl, `"my ledger"`) {
-		t.Fatalf("%s (%v)", ddl, err)
+	ddl := ledgerDDL(t, path, exactlyOnce+"ledger_table = \"my ledger\"")
+	if !strings.Contains(ddl, `"my ledger"`) {
+		t.Fatalf("the statement lacks the name of the ledger: %s", ddl)
 	}
 	jdbctest.Exec(t, path, ddl, ddl) // running it twice must work
 	before := jdbctest.Rows(t, path, "SELECT sql FROM sqlite_master")
@@ -335,8 +339,8 @@ func TestLedgerDDLIsWhatTheSinkCreates(t *testing.T) {
 	if !slices.Contains(jdbctest.Rows(t, path, "SELECT sql FROM sqlite_master"), before[0]) {
 		t.Error("the table was made anew")
 	}
-	if ddl, err := LedgerDDL(jdbctest.Options(t, Spec(), path, generated)); ddl != "" || err != nil {
-		t.Errorf("a sink without a ledger has the DDL %q (%v)", ddl, err)
+	if ddl := ledgerDDL(t, path, generated); ddl != "" {
+		t.Errorf("a sink without a ledger has the DDL %q", ddl)
 	}
 }
 
@@ -361,10 +365,7 @@ func TestATableIsCopiedInsideOfOneFile(t *testing.T) {
 func TestALedgerOfAnEarlierVersionGetsItsNewColumn(t *testing.T) {
 	t.Parallel()
 	path := t.TempDir() + "/out.db"
-	ddl, err := LedgerDDL(jdbctest.Options(t, Spec(), path, exactlyOnce))
-	if err != nil {
-		t.Fatal(err)
-	}
+	ddl := ledgerDDL(t, path, exactlyOnce)
 	jdbctest.Exec(t, path, strings.Replace(ddl, "  written_rows INTEGER NOT NULL DEFAULT 0,\n", "", 1))
 	s := mustSink(t, path, plugintest.Schema(), exactlyOnce)
 	if err := write(t, s, plugintest.Task(t, 1), plugintest.Batch(plugintest.Schema(), "s", 0, 2)); err != nil {
