@@ -87,32 +87,6 @@ func (j *Jobs) Events(ctx context.Context, jobID string, after int64, limit int)
 	return scanEvents(rows), err
 }
 
-// MarkSaveMode records that the save mode of a sink was applied to tables.
-func (j *Jobs) MarkSaveMode(ctx context.Context, jobID, sink string, tables ...string) error {
-	return j.do(ctx, "mark save mode of job "+jobID, func() ([]db.Statement, error) {
-		if _, err := j.mustFind(ctx, jobID); err != nil {
-			return nil, err
-		}
-		statements := make([]db.Statement, len(tables))
-		for i, table := range tables {
-			statements[i] = db.S(`INSERT INTO save_mode(job_id, sink, table_name, done_ms) VALUES (?, ?, ?, ?)
-			ON CONFLICT DO NOTHING`, jobID, sink, table, j.now().UnixMilli())
-		}
-		return statements, nil
-	})
-}
-
-// SaveModesDone returns when the save mode of a sink was applied to each table for which it was.
-func (j *Jobs) SaveModesDone(ctx context.Context, jobID, sink string) (map[string]time.Time, error) {
-	rows, err := j.query(ctx, "SELECT table_name, done_ms FROM save_mode WHERE job_id = ? AND sink = ?", jobID, sink)
-	done := make(map[string]time.Time, len(rows))
-	for _, row := range rows {
-		table := row.text()
-		done[table] = row.time()
-	}
-	return done, err
-}
-
 // NodeKind is the kind of events of nodes. Message is one of the names below, and Detail a NodeDetail as JSON.
 const NodeKind = "NODE"
 

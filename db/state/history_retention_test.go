@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/db"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/report"
 )
 
@@ -139,7 +140,7 @@ func TestDeletedJobsLeaveNoRows(t *testing.T) {
 	for id, kind := range map[string]Kind{"1": Periodic, "2": Savepoint, "3": Periodic} {
 		running(t, j, id)
 		point(id, kind)
-		ok(t, j.MarkSaveMode(ctx, id, "s", "t"))
+		ok(t, j.MarkSaveMode(ctx, id, notekey.Prepared(0, "Jdbc"), "t"))
 		ok(t, j.AddPrepared(ctx, id, 1, []byte{0}))
 		ok(t, j.SaveReport(ctx, id, 1, 1, report.Report{}))
 		must[Job](t)(j.SetStatus(ctx, id, nil, Finished))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/db"
+	"seikan/engine/foundation/notekey"
 )
 
 // Job is a job and its current run. Unknown times are zero.
@@ -143,10 +144,10 @@ func (j *Jobs) creation(ctx context.Context, s Submit, op string) ([]db.Statemen
 		out = append(out, db.S("UPDATE job SET no_cursors = 1 WHERE id = ?", s.ID))
 	}
 	if s.Handover != "" {
-		out = append(out, j.Notes(s.ID).insert(HandoverNote, s.Handover))
+		out = append(out, j.Notes(s.ID).insert(notekey.Handover(), s.Handover))
 	}
 	if s.StartsOver {
-		out = append(out, j.Notes(s.ID).insert(StartsOverNote, "true"))
+		out = append(out, j.Notes(s.ID).insert(notekey.StartsOver(), "true"))
 	}
 	if s.Node != "" {
 		out = append(out, db.S("UPDATE job SET submit_node = ? WHERE id = ?", s.Node, s.ID))

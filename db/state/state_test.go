@@ -15,6 +15,7 @@ import (
 	"seikan/db"
 	"seikan/db/dbtest"
 	"seikan/db/local"
+	"seikan/engine/foundation/notekey"
 )
 
 var start = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
@@ -172,7 +173,7 @@ func TestEveryRunIsOneRowOfHistory(t *testing.T) {
 	p := must[Pipeline](t)(j.StartAttempt(ctx, "1", 1))
 	c := must[Checkpoint](t)(j.BeginCheckpoint(ctx, "1", 1, p.Attempt, Periodic, 0))
 	ok(t, j.CompleteCheckpoint(ctx, c.Key, Manifest{Name: "m1", Size: 3, Checksum: "x"}))
-	ok(t, j.MarkSaveMode(ctx, "1", "sink", "a.b"))
+	ok(t, j.MarkSaveMode(ctx, "1", notekey.Prepared(0, "Jdbc"), "a.b"))
 	_, err := j.Restart(ctx, submit("1"), "again")
 	want(t, err, ErrConflict)
 	must[Job](t)(j.Move(ctx, "1", Move{To: Failing, Error: "boom"}))
@@ -193,7 +194,7 @@ func TestEveryRunIsOneRowOfHistory(t *testing.T) {
 	if got := must[[]Pipeline](t)(j.Pipelines(ctx, "1")); len(got) != 0 {
 		t.Errorf("pipelines of the old run are listed: %+v", got)
 	}
-	if done, err := j.SaveModesDone(ctx, "1", "sink"); err != nil || done["a.b"].IsZero() {
+	if done, err := j.SaveModesDone(ctx, "1", notekey.Prepared(0, "Jdbc")); err != nil || done["a.b"].IsZero() {
 		t.Errorf("save mode is done: %v (%v)", done, err)
 	}
 	again := must[Pipeline](t)(j.StartAttempt(ctx, "1", 1))

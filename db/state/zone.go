@@ -4,14 +4,14 @@ import (
 	"context"
 
 	"seikan/db"
+	"seikan/engine/foundation/notekey"
 )
 
 // A run has the zone of SeaTunnel's forms in its shape, which a restore clears. The note keeps it, because a run can have
 // written rows without a checkpoint.
-const (
-	zoneNote    = notePrefix + "seatunnel zone"
-	zoneInShape = "coalesce(json_extract(shape, '$.seatunnel_zone'), '')"
-)
+const zoneInShape = "coalesce(json_extract(shape, '$.seatunnel_zone'), '')"
+
+var zoneNote = notekey.SeaTunnelZone().String()
 
 // keepZone returns the statement that notes the zone of a job's first planned run.
 func (j *Jobs) keepZone(jobID string) db.Statement {

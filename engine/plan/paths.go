@@ -1,8 +1,9 @@
 package plan
 
 import (
-	"fmt"
 	"slices"
+
+	"seikan/engine/foundation/notekey"
 )
 
 // Step is a table as one vertex of a pipeline knows it: an output of the source, or an input of a transform or sink.
@@ -59,4 +60,4 @@ func (s *SinkNode) TargetName(table int) string {
 }
 
 // SaveModeKey returns the name under which the save modes of the sink are recorded.
-func (s *SinkNode) SaveModeKey() string { return fmt.Sprintf("%d-%s", s.Index, s.Factory.Spec.Name) }
+func (s *SinkNode) SaveModeKey() notekey.Set { return notekey.Prepared(s.Index, s.Factory.Spec.Name) }

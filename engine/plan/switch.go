@@ -83,9 +83,6 @@ func (t SinkTable) DeletesFirst(ctx context.Context) (string, plugin.Obstacle) {
 	return "the target", obstacle
 }
 
-// EarlyNote is the key of the plugin.Notes entry with a result of SinkNode.ReplacesEarly.
-const EarlyNote = "replaced early"
-
 // noteCheckpoints prepares ReplacesEarly. A streaming job has no end to wait for.
 func noteCheckpoints(plan *Plan, env Env) {
 	for _, p := range plan.Pipelines {

@@ -1,6 +1,10 @@
 package plugin
 
-import "context"
+import (
+	"context"
+
+	"seikan/engine/foundation/notekey"
+)
 
 // DataReplacer is a Sink that deletes what its target holds, such as by a save mode.
 type DataReplacer interface {
@@ -64,9 +68,9 @@ type SwitchingSink interface {
 // Notes are durable texts that all tasks of a job share, also after a failover or restore.
 type Notes interface {
 	// Get returns the text of a key, or "".
-	Get(ctx context.Context, key string) (string, error)
+	Get(ctx context.Context, key notekey.Key) (string, error)
 	// Set replaces the text of a key.
-	Set(ctx context.Context, key, text string) error
+	Set(ctx context.Context, key notekey.Key, text string) error
 }
 
 // Explain says that the old data of a target is deleted first, why, and what to do about it.
@@ -75,15 +79,9 @@ func (o Obstacle) Explain(target string) string {
 		"; to keep the old data if a run fails, " + o.Remedy
 }
 
-// The keys of the notes from which the error of a run tells what has become of old data.
-const (
-	DeletionNote = "deleted first" // an Obstacle, explained
-	StagingNote  = "staged"        // the name of a staging table
-)
-
 // AnnounceDeletion warns that the run is about to delete the old data of a target, and notes that for its error. The
 // engine calls it for the result of DataReplacer.DeletesFirst.
 func (t Task) AnnounceDeletion(ctx context.Context, target string, obstacle Obstacle) error {
 	t.Log.Warn(obstacle.Explain(target))
-	return t.Notes.Set(ctx, DeletionNote, obstacle.Explain(target))
+	return t.Notes.Set(ctx, notekey.DeletedFirst(), obstacle.Explain(target))
 }

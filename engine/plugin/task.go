@@ -115,10 +115,6 @@ type DeliveryHistory interface {
 	Claimed(ctx context.Context) (map[string]string, error)
 }
 
-// RevisedNote begins the key of a note that a reader sets if it delivers a claimed item in another version, as after a
-// correction. The item's key follows, without its scope, and the text is the version that then counts as delivered.
-const RevisedNote = "revised "
-
 // Doubt passes a problem to Doubts, unless that is nil.
 func (t Task) Doubt(problem error) {
 	if t.Doubts != nil {

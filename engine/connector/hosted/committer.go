@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/connector/framework/jvm"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
@@ -21,9 +22,9 @@ const commitAttempts = 3
 type committer struct {
 	*sink
 	task     plugin.Task
-	session  *session         // nil until the first commit
-	done     map[string]int64 // the newest committed checkpoint, by the key of its note
-	failures int              // in a row
+	session  *session              // nil until the first commit
+	done     map[notekey.Key]int64 // the newest committed checkpoint, by the key of its note
+	failures int                   // in a row
 }
 
 var _ plugin.Interrupter = (*committer)(nil)
@@ -88,7 +89,7 @@ func (c *committer) byCheckpoint(ctx context.Context, states []plugin.State) (co
 
 // commitOnce makes a commit unless it is known to be done.
 func (c *committer) commitOnce(ctx context.Context, commit stagedCommit, inDoubt bool) error {
-	note := fmt.Sprintf("hosted commit %s %d %s %s", commit.job, c.task.Pipeline, c.task.Action, c.table.Table())
+	note := notekey.HostedCommit(commit.job, c.task.Pipeline, c.task.Action, c.table.Table())
 	if _, known := c.done[note]; !known {
 		text, err := c.task.Notes.Get(ctx, note)
 		if err != nil {

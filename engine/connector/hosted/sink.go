@@ -14,6 +14,7 @@ import (
 	"sync"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
@@ -126,17 +127,14 @@ func (s *sink) Impact(ctx context.Context) (impact plugin.TargetImpact) {
 	return impact
 }
 
-// writingNote is the key of a note that is set before a writer of the block opens.
-func writingNote(task plugin.Task) string { return "hosted writing " + task.Action }
-
-func (s *sink) sinkNote(task plugin.Task) string {
-	return "hosted sink " + task.Action + " " + s.table.Table()
+func (s *sink) sinkNote(task plugin.Task) notekey.Key {
+	return notekey.HostedSink(task.Action, s.table.Table())
 }
 
 // PrepareTable implements plugin.TablePreparer. A table that joins a running job deletes nothing, because its target may be that of
 // another table.
 func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
-	writing, err := task.Notes.Get(ctx, writingNote(task))
+	writing, err := task.Notes.Get(ctx, notekey.HostedWriting(task.Action))
 	if err != nil {
 		return err
 	}
@@ -233,5 +231,5 @@ func (*sink) Join(tables []plugin.Sink) plugin.JoinedSink {
 
 // Committer implements plugin.Sink.
 func (s *sink) Committer(_ context.Context, task plugin.Task) (plugin.Committer, error) {
-	return &committer{sink: s, task: task, done: map[string]int64{}}, nil
+	return &committer{sink: s, task: task, done: map[notekey.Key]int64{}}, nil
 }

@@ -5,6 +5,7 @@ import (
 
 	"seikan/engine/connector/framework/jvm"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -26,7 +27,7 @@ var _ plugin.Interrupter = (*writer)(nil)
 
 // Writer implements plugin.JoinedSink.
 func (tables joinedSink) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (_ plugin.Writer, err error) {
-	if err := task.Notes.Set(ctx, writingNote(task), task.RunID); err != nil {
+	if err := task.Notes.Set(ctx, notekey.HostedWriting(task.Action), task.RunID); err != nil {
 		return nil, err
 	}
 	w := &writer{block: tables[0].block, tables: tables}

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 )
@@ -100,7 +101,7 @@ func (e *encoding) reportMovingKeys(ctx context.Context) error {
 			placement += " " + c.Name + " " + c.Type.Text()
 		}
 	}
-	note := "key placement " + e.s.topic + " " + e.s.table
+	note := notekey.KeyPlacement(e.s.topic, e.s.table)
 	first, err := e.task.Notes.Get(ctx, note)
 	if err == nil && first == "" {
 		first, err = placement, e.task.Notes.Set(ctx, note, placement)

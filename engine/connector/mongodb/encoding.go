@@ -12,6 +12,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -145,8 +146,8 @@ func (s *sink) wantsNative() bool {
 // followsForms reports whether all writers of the job, now and before a restore, fill fields in their stored forms.
 func (s *sink) followsForms() bool { return s.job.Has(release.DocumentForms) && !s.job.OldDefaults }
 
-func (s *sink) formsNote(task plugin.Task) string {
-	return fmt.Sprintf("mongodb forms %s %s %s", task.Action, s.table.Table(), s.Name)
+func (s *sink) formsNote(task plugin.Task) notekey.Key {
+	return notekey.MongoDBForms(task.Action, s.table.Table(), s.Name)
 }
 
 // keepEncoding decides on the encoding of the target before the save modes, which may delete what shows it.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/plugin"
 )
 
@@ -123,8 +124,8 @@ const (
 	slotDropped = "dropped"
 )
 
-func (db *database) noteKey() string {
-	return fmt.Sprintf("replication slot %s of %s on %s", db.slot, db.conn.Target.Database, db.server())
+func (db *database) noteKey() notekey.Key {
+	return notekey.ReplicationSlot(db.slot, db.conn.Target.Database, db.server())
 }
 
 func (db *database) note(ctx context.Context, text string) error {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"seikan/engine/connector/framework/cdc/cdctest"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -116,11 +117,11 @@ func TestACheckWarnsOfTablesThatItAccepts(t *testing.T) {
 }
 
 // memoryNotes implements plugin.Notes.
-type memoryNotes map[string]string
+type memoryNotes map[notekey.Key]string
 
-func (n memoryNotes) Get(_ context.Context, key string) (string, error) { return n[key], nil }
+func (n memoryNotes) Get(_ context.Context, key notekey.Key) (string, error) { return n[key], nil }
 
-func (n memoryNotes) Set(_ context.Context, key, text string) error {
+func (n memoryNotes) Set(_ context.Context, key notekey.Key, text string) error {
 	n[key] = text
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/release"
 	"seikan/engine/manage/handover"
 	"seikan/engine/manage/submit"
@@ -85,7 +86,7 @@ func (s *Service) readSavepoint(ctx context.Context, j *submit.Job, from storage
 
 // handoverOf returns the record of a job's handover, which is empty if there was none.
 func (s *Service) handoverOf(ctx context.Context, id string) (handover.Record, error) {
-	text, err := s.State.Notes(id).Get(ctx, state.HandoverNote)
+	text, err := s.State.Notes(id).Get(ctx, notekey.Handover())
 	if err != nil {
 		return handover.Record{}, err
 	}

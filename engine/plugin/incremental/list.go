@@ -25,6 +25,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/seal"
 	"seikan/engine/jobfile/change"
@@ -264,7 +265,7 @@ func (l *List) Finish(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	revised, err := l.Jobs.Notes(l.JobID).WithPrefix(ctx, plugin.RevisedNote)
+	revised, err := l.Jobs.Notes(l.JobID).WithPrefix(ctx, notekey.Revised(""))
 	if err != nil {
 		return err
 	}

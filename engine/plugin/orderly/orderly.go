@@ -6,10 +6,9 @@ import (
 	"context"
 	"fmt"
 
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/plugin"
 )
-
-func noteKey(task plugin.Task) string { return fmt.Sprint("stopped pipeline ", task.Pipeline) }
 
 // Attempt identifies the attempt of a task. A restore from an older checkpoint begins another run, and so matches no earlier one.
 func Attempt(task plugin.Task) string { return fmt.Sprint(task.RunID, " ", task.Attempt) }
@@ -19,7 +18,7 @@ func NoteStop(ctx context.Context, task plugin.Task) error {
 	if task.Notes == nil {
 		return nil
 	}
-	return task.Notes.Set(ctx, noteKey(task), Attempt(task))
+	return task.Notes.Set(ctx, notekey.Stopped(task.Pipeline), Attempt(task))
 }
 
 // Follows reports whether an Attempt directly precedes that of a task, and has stopped at its last checkpoint.
@@ -28,6 +27,6 @@ func Follows(ctx context.Context, task plugin.Task, attempt string) (bool, error
 	if task.Notes == nil || attempt != Attempt(task) {
 		return false, nil
 	}
-	stopped, err := task.Notes.Get(ctx, noteKey(task))
+	stopped, err := task.Notes.Get(ctx, notekey.Stopped(task.Pipeline))
 	return stopped == attempt, err
 }

@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -93,10 +94,10 @@ type stager struct {
 // staging is the staging table of a run. The zero value says that the run has none.
 type staging struct{ name, id, target, phase string }
 
-func (s staging) key() string { return s.name + "\n" + s.id }
+func (s staging) key() notekey.Key { return notekey.StagingPhase(s.name, s.id) }
 
 // note returns the text of the note that belongs to the table of a sink.
-func (s staging) note() string { return s.key() + "\n" + s.target }
+func (s staging) note() string { return s.name + "\n" + s.id + "\n" + s.target }
 
 func (s staging) enter(ctx context.Context, task plugin.Task, phase string) error {
 	return task.Notes.Set(ctx, s.key(), phase)
@@ -304,18 +305,18 @@ func (w Switcher) Stage(ctx context.Context, task plugin.Task, hasRows bool) (bo
 	if err != nil {
 		return false, err
 	}
-	return true, task.Notes.Set(ctx, plugin.StagingNote, name)
+	return true, task.Notes.Set(ctx, notekey.Staged(), name)
 }
 
 // announceUnlessNoted announces an obstacle that DeletesFirst has missed, for example during an outage.
 func (w Switcher) announceUnlessNoted(ctx context.Context, task plugin.Task, obstacle plugin.Obstacle) error {
-	if noted, err := task.Notes.Get(ctx, plugin.DeletionNote); err != nil || noted != "" {
+	if noted, err := task.Notes.Get(ctx, notekey.DeletedFirst()); err != nil || noted != "" {
 		return err
 	}
 	return task.AnnounceDeletion(ctx, w.subject.Dataset(ctx).Name, obstacle)
 }
 
-func (g *stager) key(task plugin.Task) string { return task.Action + " " + g.table }
+func (g *stager) key(task plugin.Task) notekey.Key { return notekey.Staging(task.Action, g.table) }
 
 // checkTarget fails if the staging table was created for another target, whose definition it has.
 func (g *stager) checkTarget(s staging) error {

@@ -9,16 +9,17 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
-type notes map[string]string
+type notes map[notekey.Key]string
 
-func (n notes) Get(_ context.Context, key string) (string, error) { return n[key], nil }
+func (n notes) Get(_ context.Context, key notekey.Key) (string, error) { return n[key], nil }
 
-func (n notes) Set(_ context.Context, key, text string) error {
+func (n notes) Set(_ context.Context, key notekey.Key, text string) error {
 	n[key] = text
 	return nil
 }
@@ -43,7 +44,7 @@ func TestOnlyACheckThatIsRefusedForGoodMakesARunDeleteFirst(t *testing.T) {
 		task := plugin.Task{Notes: noted, Log: slog.New(slog.DiscardHandler)}
 		w := NewSwitcher(plugin.Job{}, new(record.Schema), Modes{CreateIfMissing, DropData}, unchecked{err: cause})
 		staged, err := w.Stage(t.Context(), task, true)
-		announced := strings.Contains(noted[plugin.DeletionNote], cause.Error())
+		announced := strings.Contains(noted[notekey.DeletedFirst()], cause.Error())
 		if refused := retry.IsPermanent(cause); staged || (err == nil) != refused || announced != refused {
 			t.Errorf("after %q: staged %v, error %v, notes %q", cause, staged, err, noted)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -77,14 +78,12 @@ func (g *stager) swapName(task plugin.Task, pass int) string {
 	return fmt.Sprintf("%s%.4x", g.target.StagingPrefix(), sha256.Sum256(fmt.Appendln(nil, task.JobID, pass)))
 }
 
-func (g *stager) swapKey(task plugin.Task) string { return "swap " + g.key(task) }
-
 // swapID returns the ID with which a staging table was created, or "" unless it is that of the table's newest swap.
 func (g *stager) swapID(ctx context.Context, task plugin.Task, name string) (string, error) {
 	if task.Notes == nil {
 		return "", nil
 	}
-	note, err := task.Notes.Get(ctx, g.swapKey(task))
+	note, err := task.Notes.Get(ctx, notekey.Swap(task.Action, g.table))
 	if id, found := strings.CutPrefix(note, name+"\n"); found {
 		return id, err
 	}
@@ -109,7 +108,7 @@ func (g *stager) beginSwap(ctx context.Context, task plugin.Task, name string) e
 	if id == "" {
 		return fmt.Errorf("cannot find the new staging table %s", name)
 	}
-	return task.Notes.Set(ctx, g.swapKey(task), name+"\n"+id)
+	return task.Notes.Set(ctx, notekey.Swap(task.Action, g.table), name+"\n"+id)
 }
 
 // endSwap switches the target unless that has happened, and drops what remains under the staging name.

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -58,7 +59,7 @@ type Config struct {
 	// SaveModeDifferences returns those that the pipeline's save modes have found. It may be nil.
 	SaveModeDifferences func(context.Context) ([]report.Difference, error)
 	// Claim is state.Notes.Claim.
-	Claim func(ctx context.Context, key, text string) (bool, error)
+	Claim func(ctx context.Context, key notekey.Key, text string) (bool, error)
 }
 
 // Coordinator is what an Account asks of the pipeline's coordinator.

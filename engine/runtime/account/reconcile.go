@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -203,7 +204,7 @@ func (c *comparison) addOtherPipelines(ctx context.Context) {
 	if len(shared) == 0 {
 		return
 	}
-	stored := storeNote(ctx, c.task, c.talliesNote(c.task.Pipeline), own)
+	stored := storeNote(ctx, c.task, notekey.Tallies(c.task.Pipeline, c.task.RunID), own)
 	tallies := map[int]map[string]tally{}
 	for _, t := range shared {
 		others, last, err := c.otherTallies(ctx, t, tallies)
@@ -218,10 +219,6 @@ func (c *comparison) addOtherPipelines(ctx context.Context) {
 	}
 }
 
-func (c *comparison) talliesNote(pipeline int) string {
-	return fmt.Sprintf("rows written by pipeline %d of run %s", pipeline, c.task.RunID)
-}
-
 // otherTallies returns the sum of the other pipelines that write to a target, and whether this one is the last. tallies
 // has the notes that were read before.
 func (c *comparison) otherTallies(
@@ -233,7 +230,7 @@ func (c *comparison) otherTallies(
 		}
 		other, read := tallies[pipeline]
 		if !read {
-			if _, err := loadNote(ctx, c.task, c.talliesNote(pipeline), &other); err != nil {
+			if _, err := loadNote(ctx, c.task, notekey.Tallies(pipeline, c.task.RunID), &other); err != nil {
 				return sum, false, err
 			}
 			tallies[pipeline] = other
@@ -245,7 +242,7 @@ func (c *comparison) otherTallies(
 		sum.add(written)
 	}
 	// Pipelines that finish at the same time all get here.
-	key := fmt.Sprintf("pipeline that counts for %v of run %s", t.Pipelines, c.task.RunID)
+	key := notekey.CountingPipeline(t.Pipelines, c.task.RunID)
 	last, err = c.account.cfg.Claim(ctx, key, fmt.Sprint(c.task.Pipeline))
 	return sum, last, err
 }

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -23,18 +24,16 @@ type TargetStart struct {
 // TargetStarts is keyed by plan.Destination.ID. It is stored in the job's notes, so it survives restarts and restores.
 type TargetStarts map[string]TargetStart
 
-const startsNote = "targets at the start"
-
 // LoadStarts returns what ProbeTargets has found. After an error nothing is known, which prevents only the count.
 func LoadStarts(ctx context.Context, task plugin.Task) TargetStarts {
 	starts := TargetStarts{}
-	if _, err := loadNote(ctx, task, startsNote, &starts); err != nil && ctx.Err() == nil {
+	if _, err := loadNote(ctx, task, notekey.TargetStarts(), &starts); err != nil && ctx.Err() == nil {
 		task.Log.Info("cannot read whether the targets were empty", "reason", err)
 	}
 	return starts
 }
 
-func loadNote(ctx context.Context, task plugin.Task, key string, into any) (found bool, err error) {
+func loadNote(ctx context.Context, task plugin.Task, key notekey.Key, into any) (found bool, err error) {
 	if task.Notes == nil {
 		return false, nil
 	}
@@ -45,7 +44,7 @@ func loadNote(ctx context.Context, task plugin.Task, key string, into any) (foun
 	return true, json.Unmarshal([]byte(text), into)
 }
 
-func storeNote(ctx context.Context, task plugin.Task, key string, value any) error {
+func storeNote(ctx context.Context, task plugin.Task, key notekey.Key, value any) error {
 	text, err := json.Marshal(value)
 	if err != nil {
 		return err
@@ -61,7 +60,10 @@ type FreshTables struct {
 	created map[freshTable]bool // see plugin.Task.Created
 }
 
-type freshTable struct{ sink, table string }
+type freshTable struct {
+	sink  notekey.Set
+	table string
+}
 
 // NewFreshTables returns an empty collection.
 func NewFreshTables() *FreshTables {
@@ -141,7 +143,7 @@ func ProbeTargets(ctx context.Context, p *plan.Plan, identity plugin.Task, fresh
 	}
 	starts := LoadStarts(ctx, identity)
 	maps.Copy(starts, found)
-	return storeNote(ctx, identity, startsNote, starts)
+	return storeNote(ctx, identity, notekey.TargetStarts(), starts)
 }
 
 func startOf(count plugin.TargetCount) TargetStart {

@@ -2,11 +2,11 @@ package account
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -53,16 +53,13 @@ func Rewind(m *checkpoint.Manifest) (rows map[string]int64) {
 	return rows
 }
 
-// writingNote returns the key of a note that is set from a pipeline's first row until its readers stop at a checkpoint.
-func writingNote(pipeline int) string { return fmt.Sprint("writing pipeline ", pipeline) }
-
 // NoteWriting must precede the first row that a subtask gives its sinks, because an attempt that is killed cannot say afterwards
 // whether it has written any.
 func NoteWriting(ctx context.Context, p *plan.Pipeline, task plugin.Task) error {
 	if task.Notes == nil || !p.MayRepeat() {
 		return nil
 	}
-	return task.Notes.Set(ctx, writingNote(p.ID), task.RunID)
+	return task.Notes.Set(ctx, notekey.Writing(p.ID), task.RunID)
 }
 
 // NoteStopped records that the sinks have got no rows after the newest checkpoint.
@@ -76,7 +73,7 @@ func (a *Account) NoteStopped(ctx context.Context) {
 	if notes == nil || !a.cfg.Pipeline.MayRepeat() {
 		return
 	}
-	if err := notes.Set(ctx, writingNote(a.cfg.Pipeline.ID), ""); err != nil {
+	if err := notes.Set(ctx, notekey.Writing(a.cfg.Pipeline.ID), ""); err != nil {
 		a.cfg.Log.Warn("cannot record the orderly stop; the next attempt will report that rows may be repeated", "error", err)
 	}
 }
@@ -88,7 +85,7 @@ func (a *Account) wasWriting(ctx context.Context) (bool, error) {
 	if task.Attempt <= 1 || hasEnded || task.Notes == nil || !a.cfg.Pipeline.MayRepeat() {
 		return false, nil
 	}
-	run, err := task.Notes.Get(ctx, writingNote(a.cfg.Pipeline.ID))
+	run, err := task.Notes.Get(ctx, notekey.Writing(a.cfg.Pipeline.ID))
 	return run != "", err
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -39,7 +40,7 @@ func OfRun(ctx context.Context, jobs *state.Jobs, p *plan.Plan, jobID string) (*
 	if g.Name, g.File, err = jobs.Identity(ctx, run); err != nil {
 		return nil, err
 	}
-	consent, err := jobs.Notes(jobID).Get(ctx, state.StartsOverNote)
+	consent, err := jobs.Notes(jobID).Get(ctx, notekey.StartsOver())
 	g.Intent.StartsOver = consent != ""
 	return g, err
 }
@@ -120,7 +121,7 @@ func (g *Guard) Admit(ctx context.Context, task plugin.Task, allowed func() erro
 	if err != nil || !g.Intent.StartsOver {
 		return err
 	}
-	return task.Notes.Set(ctx, state.StartsOverNote, "") // the consent does not cover a later cutover
+	return task.Notes.Set(ctx, notekey.StartsOver(), "") // the consent does not cover a later cutover
 }
 
 func (g *Guard) eachSurveyor(task plugin.Task, allowed func() error, call func(target, plugin.Task) error) error {

@@ -11,6 +11,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 )
@@ -19,9 +20,6 @@ const (
 	// earlierRuns is how many runs of a job are examined for unfinished loads, and runsSinceCutover how many for a cutover.
 	earlierRuns      = 100
 	runsSinceCutover = 1000
-
-	// recordedCutoverNote is the key of a job's note that all of its targets have a record of its cutover.
-	recordedCutoverNote = "recorded cutover"
 )
 
 // history is what the state knows about a run and the earlier ones of the same job. It is empty unless the run is new.
@@ -29,7 +27,7 @@ type history struct {
 	isNew             bool
 	runs              []state.Job // the newest first, without this one
 	cutOver           time.Time   // when the run that LastFinished returns was cut over, or zero
-	cutoverIsRecorded bool        // see recordedCutoverNote
+	cutoverIsRecorded bool        // see notekey.RecordedCutover()
 }
 
 func (h history) lastFinished() bool { return len(h.runs) > 0 && h.runs[0].Status == state.Finished }
@@ -65,7 +63,7 @@ func (g *Guard) readCutover(ctx context.Context, h *history, name, file string) 
 	if err != nil || !(isCutOver || g.Intent.Copy) { // only a cutover finishes a copy, and release 0.2.0 recorded no more than that
 		return err
 	}
-	recorded, err := g.Jobs.Notes(last.ID).Get(ctx, recordedCutoverNote)
+	recorded, err := g.Jobs.Notes(last.ID).Get(ctx, notekey.RecordedCutover())
 	h.cutOver = last.Finished
 	h.cutoverIsRecorded = recorded != ""
 	return err
@@ -138,7 +136,7 @@ func RecordCutover(ctx context.Context, jobs *state.Jobs, p *plan.Pipeline, task
 	if !everywhere {
 		return nil
 	}
-	return jobs.Notes(task.JobID).Set(ctx, recordedCutoverNote, "true")
+	return jobs.Notes(task.JobID).Set(ctx, notekey.RecordedCutover(), "true")
 }
 
 // CutOverAt returns when targets of the job that still have rows were cut over, or the zero time.

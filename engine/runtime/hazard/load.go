@@ -11,6 +11,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/plugin"
 )
 
@@ -35,8 +36,6 @@ type Input interface {
 }
 
 const (
-	// leftRowsNote is the key of a job's note with its leftRows. The note is empty if the job has left none.
-	leftRowsNote = "left rows"
 	// recountWithin limits the wait for a target whose outage may have failed the copy.
 	recountWithin = 10 * time.Second
 	// commitWithin limits the wait for the transaction of a killed load.
@@ -151,7 +150,7 @@ func (g *Guard) earlierLoads(ctx context.Context, t *target, past history, withN
 		if !withNotes {
 			continue
 		}
-		text, err := g.Jobs.Notes(run.ID).Get(ctx, leftRowsNote)
+		text, err := g.Jobs.Notes(run.ID).Get(ctx, notekey.LeftRows())
 		earlier := earlierLoad{began: run.Submitted, isLocal: true}
 		if text != "" {
 			err = json.Unmarshal([]byte(text), &earlier.leftRows)
@@ -241,7 +240,7 @@ func (e earlierLoad) committedRows(ctx context.Context) (int64, error) {
 // storeNote replaces the note of an earlier load wherever it is.
 func (g *Guard) storeNote(ctx context.Context, e earlierLoad, note []byte) error {
 	if e.isLocal {
-		if err := g.Jobs.Notes(e.JobID).Set(ctx, leftRowsNote, string(note)); err != nil {
+		if err := g.Jobs.Notes(e.JobID).Set(ctx, notekey.LeftRows(), string(note)); err != nil {
 			return err
 		}
 	}
@@ -284,7 +283,7 @@ func (g *Guard) beginLoad(ctx context.Context) error {
 	if g.load.target == nil || !g.detectsKill() {
 		return nil
 	}
-	return g.Jobs.Notes(g.JobID).Set(ctx, leftRowsNote, string(g.load.note.encode()))
+	return g.Jobs.Notes(g.JobID).Set(ctx, notekey.LeftRows(), string(g.load.note.encode()))
 }
 
 // EndLoad follows an Intent.Load that has not finished, and has published some rows according to its counters. It notes and
@@ -306,11 +305,11 @@ func (g *Guard) EndLoad(ctx context.Context, published int64) (left int64, _ err
 		left = max(0, rows-l.note.Before)
 	}
 	if left == 0 {
-		return 0, g.Jobs.Notes(g.JobID).Set(ctx, leftRowsNote, "")
+		return 0, g.Jobs.Notes(g.JobID).Set(ctx, notekey.LeftRows(), "")
 	}
 	if g.isAtomic() {
 		rows, _ := l.target.countRows(limited)
 		l.note = leftRows{Before: max(0, rows-left), Sample: g.Intent.Load.Sample(limited)}
 	}
-	return left, g.Jobs.Notes(g.JobID).Set(ctx, leftRowsNote, string(l.note.encode()))
+	return left, g.Jobs.Notes(g.JobID).Set(ctx, notekey.LeftRows(), string(l.note.encode()))
 }

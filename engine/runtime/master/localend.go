@@ -10,6 +10,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/cutover"
 	"seikan/engine/runtime/task"
@@ -88,7 +89,7 @@ func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (O
 		}
 	}
 	if suspended {
-		if err := r.local.Jobs.Notes(r.job.ID).Set(ctx, suspendedNote, strconv.FormatInt(r.job.RunNo, 10)); err != nil {
+		if err := r.local.Jobs.Notes(r.job.ID).Set(ctx, notekey.SuspendedRun(), strconv.FormatInt(r.job.RunNo, 10)); err != nil {
 			return out, err
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/notekey"
 )
 
 // suspendTimeout is how long a suspended job may take for its last checkpoint. Docker kills a process ten seconds after
@@ -73,11 +74,8 @@ func (r *LocalRun) suspendedError() *SuspendedError {
 	return e
 }
 
-// suspendedNote is the key of a job's note with the number of the last run that Suspend has ended.
-const suspendedNote = "suspended run"
-
 // WasSuspended reports whether Suspend has ended a run. Releases before 0.4.0 did not record that.
 func WasSuspended(ctx context.Context, jobs *state.Jobs, run state.Job) (bool, error) {
-	number, err := jobs.Notes(run.ID).Get(ctx, suspendedNote)
+	number, err := jobs.Notes(run.ID).Get(ctx, notekey.SuspendedRun())
 	return number == strconv.FormatInt(run.RunNo, 10), err
 }

@@ -8,6 +8,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/runtime/checkpoint"
@@ -126,11 +127,11 @@ func remark(jobID string, all []published, staging string) string {
 
 // replaceRemark continues the remark on the rows of a failed job with what has become of the old data of its targets.
 func replaceRemark(ctx context.Context, notes plugin.Notes, jobID string, all []published) string {
-	staging, _ := notes.Get(ctx, plugin.StagingNote) // the job's own error matters more
-	deletion, _ := notes.Get(ctx, plugin.DeletionNote)
+	staging, _ := notes.Get(ctx, notekey.Staged()) // the job's own error matters more
+	deletion, _ := notes.Get(ctx, notekey.DeletedFirst())
 	onRows := remark(jobID, all, staging)
 	if deletion == "" && onRows != "" {
-		deletion, _ = notes.Get(ctx, plan.EarlyNote)
+		deletion, _ = notes.Get(ctx, notekey.ReplacedEarly())
 	}
 	if deletion == "" {
 		return onRows

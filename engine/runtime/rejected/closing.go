@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -63,9 +64,6 @@ func (w *Watch) Prepared() {
 	w.seen = nil
 }
 
-// closedNote is the note of a run that lists the references for Close.
-const closedNote = "note:closed-rows"
-
 // Note records for Close which rows the run has replaced or written. After an error, they wait for the next call.
 func (e *Earlier) Note(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, storeWithin)
@@ -73,7 +71,7 @@ func (e *Earlier) Note(ctx context.Context) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for references := range slices.Chunk(e.unnoted, flushRows) {
-		if err := e.Jobs.MarkSaveMode(ctx, e.JobID, closedNote, references...); err != nil {
+		if err := e.Jobs.MarkSaveMode(ctx, e.JobID, notekey.ClosedRows(), references...); err != nil {
 			return err
 		}
 	}
@@ -83,7 +81,7 @@ func (e *Earlier) Note(ctx context.Context) error {
 
 // Close deletes the rows that any node has noted for a pipeline, whose output must have been published. It needs no Load.
 func (e *Earlier) Close(ctx context.Context, pipeline int) error {
-	noted, err := e.Jobs.SaveModesDone(ctx, e.JobID, closedNote)
+	noted, err := e.Jobs.SaveModesDone(ctx, e.JobID, notekey.ClosedRows())
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/secret"
@@ -119,7 +120,7 @@ func (r *Revision) withFreshTargets(
 	}
 	prepared := make([]map[string]time.Time, len(r.cfg.Pipeline.Sinks))
 	for i, s := range r.cfg.Pipeline.Sinks {
-		if prepared[i], err = r.cfg.Jobs.SaveModesDone(ctx, r.cfg.Task.JobID, s.SaveModeKey()+r.id); err != nil {
+		if prepared[i], err = r.cfg.Jobs.SaveModesDone(ctx, r.cfg.Task.JobID, notekey.PreparedAgain(s.SaveModeKey(), r.id)); err != nil {
 			return nil, err
 		}
 	}

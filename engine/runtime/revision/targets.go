@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/change"
@@ -27,9 +28,6 @@ func (r *Revision) addedTables(p *plan.Pipeline, sink int) (tables []int) {
 	}
 	return tables
 }
-
-// examinedKey returns the name under which the revision records the added tables of a sink that it need not prepare again.
-func (r *Revision) examinedKey(s *plan.SinkNode) string { return s.SaveModeKey() + r.id + "-examined" }
 
 // returnsToEmptyTargets reports whether all targets of an added table were prepared again, and are known to have no rows.
 // prepared has the tables that the revision has prepared, by sink.
@@ -77,11 +75,11 @@ func (r *Revision) PrepareTargets(ctx context.Context, sink int, modes SaveModes
 	if err := modes.CheckRestore(ctx, s, task, done); err != nil {
 		return err
 	}
-	doneBefore, err := r.cfg.Jobs.SaveModesDone(ctx, task.JobID, s.SaveModeKey()+r.id)
+	doneBefore, err := r.cfg.Jobs.SaveModesDone(ctx, task.JobID, notekey.PreparedAgain(s.SaveModeKey(), r.id))
 	if err != nil {
 		return err
 	}
-	examinedBefore, err := r.cfg.Jobs.SaveModesDone(ctx, task.JobID, r.examinedKey(s))
+	examinedBefore, err := r.cfg.Jobs.SaveModesDone(ctx, task.JobID, notekey.Examined(s.SaveModeKey(), r.id))
 	if err != nil {
 		return err
 	}
@@ -101,7 +99,7 @@ func (r *Revision) PrepareTargets(ctx context.Context, sink int, modes SaveModes
 		}
 	}
 	if len(examined) > 0 {
-		if err := r.cfg.Jobs.MarkSaveMode(ctx, task.JobID, r.examinedKey(s), examined...); err != nil {
+		if err := r.cfg.Jobs.MarkSaveMode(ctx, task.JobID, notekey.Examined(s.SaveModeKey(), r.id), examined...); err != nil {
 			return err
 		}
 	}

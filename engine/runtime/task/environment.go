@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -58,7 +59,7 @@ type CoordinatorConfig struct {
 	// Keys is SubtaskConfig.Keys, for an Attempt.
 	Keys *account.KeySets
 	// Claim is state.Notes.Claim.
-	Claim func(ctx context.Context, key, text string) (bool, error)
+	Claim func(ctx context.Context, key notekey.Key, text string) (bool, error)
 	// Revision is how the job has changed since its targets were written; nil: it has not.
 	Revision *revision.Revision
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -20,7 +21,7 @@ func announceDeletions(ctx context.Context, s *plan.SinkNode, g plan.SinkGroup, 
 		}
 	}
 	if early := s.ReplacesEarly(ctx, s.Tables[g.Tables[tables[0]]]); early != "" {
-		return task.Notes.Set(ctx, plan.EarlyNote, early)
+		return task.Notes.Set(ctx, notekey.ReplacedEarly(), early)
 	}
 	return nil
 }
@@ -28,7 +29,7 @@ func announceDeletions(ctx context.Context, s *plan.SinkNode, g plan.SinkGroup, 
 // checkRestore fails if the job file was edited so that the sink would leave out the rows of a staging table. done has
 // the tables whose save modes are recorded.
 func checkRestore(ctx context.Context, s *plan.SinkNode, task plugin.Task, done map[string]time.Time) error {
-	if staged, err := task.Notes.Get(ctx, plugin.StagingNote); err != nil || staged == "" {
+	if staged, err := task.Notes.Get(ctx, notekey.Staged()); err != nil || staged == "" {
 		return err
 	}
 	for _, t := range s.Tables {

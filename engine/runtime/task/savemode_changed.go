@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/runtime/checkpoint"
@@ -100,7 +101,7 @@ func (e Environment) prepareWaiting(
 			for i, index := range tables {
 				names[i] = s.Tables[g.Tables[index]].Table
 			}
-			return e.Jobs.MarkSaveMode(ctx, task.JobID, s.SaveModeKey()+task.Revision, names...)
+			return e.Jobs.MarkSaveMode(ctx, task.JobID, notekey.PreparedAgain(s.SaveModeKey(), task.Revision), names...)
 		})
 		if err != nil {
 			return err

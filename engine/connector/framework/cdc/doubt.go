@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -24,10 +25,6 @@ type doubt struct {
 	through int64  // their position
 }
 
-// The notes have the readerID of the last reader that has begun to read the log, and of the last that has stopped at a checkpoint.
-func beganNote(task plugin.Task) string   { return fmt.Sprint("log began ", task.Pipeline) }
-func stoppedNote(task plugin.Task) string { return fmt.Sprint("log stopped ", task.Pipeline) }
-
 func readerID(task plugin.Task) string { return fmt.Sprint(task.RunID, " ", task.Attempt) }
 
 // appends is source.appends for the name of a table.
@@ -43,11 +40,11 @@ func (r *reader) findDoubt(ctx context.Context, sec *section) error {
 	if r.doubt.noted || sec.Brief || !appends || task.ExactlyOnce || task.Notes == nil {
 		return nil
 	}
-	began, err := task.Notes.Get(ctx, beganNote(task))
+	began, err := task.Notes.Get(ctx, notekey.LogBegan(task.Pipeline))
 	if err != nil {
 		return err
 	}
-	stopped, err := task.Notes.Get(ctx, stoppedNote(task))
+	stopped, err := task.Notes.Get(ctx, notekey.LogStopped(task.Pipeline))
 	if err != nil {
 		return err
 	}
@@ -58,7 +55,7 @@ func (r *reader) findDoubt(ctx context.Context, sec *section) error {
 		}
 	}
 	r.doubt.noted = true
-	return task.Notes.Set(ctx, beganNote(task), readerID(task))
+	return task.Notes.Set(ctx, notekey.LogBegan(task.Pipeline), readerID(task))
 }
 
 // inDoubt reports whether an earlier reader may have delivered the current transaction.
@@ -98,5 +95,5 @@ func (r *reader) noteStop() {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
-	_ = r.task.Notes.Set(ctx, stoppedNote(r.task), readerID(r.task)) // without the note, tables are only swapped needlessly
+	_ = r.task.Notes.Set(ctx, notekey.LogStopped(r.task.Pipeline), readerID(r.task)) // without the note, tables are only swapped needlessly
 }

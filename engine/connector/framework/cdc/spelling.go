@@ -3,12 +3,12 @@ package cdc
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
 
 	"seikan/engine/format/changelog"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
@@ -19,7 +19,7 @@ type Spelling struct {
 	// Former describes what that release made of the columns.
 	Former changelog.FormerTypes
 
-	note      string
+	note      notekey.Key
 	fixed     bool // see plugin.Job.KeepsOldForms
 	ranBefore bool
 	mu        sync.Mutex // of the note; sinks may be prepared concurrently
@@ -33,7 +33,7 @@ func NewSpelling(ctx context.Context, job plugin.Job, opts *option.Values) (_ *S
 	if !WritesRecords(opts) {
 		return nil, nil
 	}
-	s := &Spelling{note: fmt.Sprint("former spelling ", job.Pipeline), fixed: job.KeepsOldForms()}
+	s := &Spelling{note: notekey.FormerSpelling(job.Pipeline), fixed: job.KeepsOldForms()}
 	if !s.fixed {
 		s.ranBefore, err = job.KeepsTableNames(ctx) // both have changed in the same release
 	}

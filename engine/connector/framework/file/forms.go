@@ -13,6 +13,7 @@ import (
 	jsonformat "seikan/engine/format/json"
 	"seikan/engine/format/parquet"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -126,8 +127,8 @@ func (s *sink) convert(i int, values arrow.Array) arrow.Array {
 }
 
 // formsNote returns the key of the note with the nativeColumns.
-func (s *sink) formsNote() string {
-	return "file forms " + uuidOf(s.connector.Name, s.dir, s.format.Name(), s.naming.expression, s.schema.Table())
+func (s *sink) formsNote() notekey.Key {
+	return notekey.FileForms(uuidOf(s.connector.Name, s.dir, s.format.Name(), s.naming.expression, s.schema.Table()))
 }
 
 // decideForms chooses the forms for the whole job, and reports what they lose.

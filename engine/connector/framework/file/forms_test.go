@@ -15,6 +15,7 @@ import (
 
 	"seikan/engine/connector/framework/file"
 	"seikan/engine/format/formattest"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
@@ -41,11 +42,11 @@ func meaningful(t *testing.T) *record.Schema {
 	return table
 }
 
-type jobNotes map[string]string
+type jobNotes map[notekey.Key]string
 
-func (n jobNotes) Get(_ context.Context, key string) (string, error) { return n[key], nil }
+func (n jobNotes) Get(_ context.Context, key notekey.Key) (string, error) { return n[key], nil }
 
-func (n jobNotes) Set(_ context.Context, key, text string) error {
+func (n jobNotes) Set(_ context.Context, key notekey.Key, text string) error {
 	n[key] = text
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 )
@@ -124,8 +125,8 @@ func (s *sink) isFilledBy(ctx context.Context, former *sink) (bool, error) {
 	return len(found.Partitions) == 0, err
 }
 
-func (s *sink) switchesNote() string {
-	return "ignored file options " + uuidOf(s.connector.Name, s.dir, s.format.Name(), s.schema.Table())
+func (s *sink) switchesNote() notekey.Key {
+	return notekey.IgnoredFileOptions(uuidOf(s.connector.Name, s.dir, s.format.Name(), s.schema.Table()))
 }
 
 // decideSwitches is asStored for the whole job.

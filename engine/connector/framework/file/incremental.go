@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -71,7 +72,7 @@ func (t *table) noteVersion(ctx context.Context, task plugin.Task, p piece, deli
 	if !t.onlyNew || task.Attempt <= 1 || task.Notes == nil {
 		return nil
 	}
-	return task.Notes.Set(ctx, plugin.RevisedNote+t.keyIn("")(Info{Path: string(p.Path)}), delivered)
+	return task.Notes.Set(ctx, notekey.Revised(t.keyIn("")(Info{Path: string(p.Path)})), delivered)
 }
 
 // selectFiles returns the files that the job reads, and the paths of those that have changed since the run claimed them. resumed

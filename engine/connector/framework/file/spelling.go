@@ -11,6 +11,7 @@ import (
 	"syscall"
 
 	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/plugin"
 )
 
@@ -138,8 +139,8 @@ func (s *sink) chooseSpelling(ctx context.Context) spelling {
 // hasSpellings reports whether the spelling can matter.
 func (s *sink) hasSpellings() bool { return s.layout != nil && s.layout.textLevels > 0 }
 
-func (s *sink) spellingNote() string {
-	return "partition spelling " + uuidOf(s.connector.Name, s.dir, s.schema.Table())
+func (s *sink) spellingNote() notekey.Key {
+	return notekey.PartitionSpelling(uuidOf(s.connector.Name, s.dir, s.schema.Table()))
 }
 
 // decideSpelling chooses the spelling for the whole run, before a commit can remove the directories that show it.

@@ -5,13 +5,13 @@ import (
 	"database/sql"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"log/slog"
 	"slices"
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/plugin"
 )
 
@@ -26,16 +26,12 @@ func (s *sink) mayEmptyFirst() bool {
 // unstagedTables is a note of the job. It has the keys of the linked tables, with true for those that are yet to be emptied.
 type unstagedTables map[string]bool
 
-func unstagedNote(task plugin.Task) string {
-	return fmt.Sprintf("unstaged %d %s", task.Pipeline, task.Action)
-}
-
 func (s *sink) readUnstaged(ctx context.Context, task plugin.Task) (unstagedTables, error) {
 	tables := unstagedTables{}
 	if !s.block.captured || !s.stages() || task.Notes == nil {
 		return tables, nil
 	}
-	text, err := task.Notes.Get(ctx, unstagedNote(task))
+	text, err := task.Notes.Get(ctx, notekey.Unstaged(task.Pipeline, task.Action))
 	if text == "" {
 		return tables, err
 	}
@@ -48,7 +44,7 @@ func (u unstagedTables) store(ctx context.Context, task plugin.Task) error {
 	if err != nil {
 		return err
 	}
-	return task.Notes.Set(ctx, unstagedNote(task), string(text))
+	return task.Notes.Set(ctx, notekey.Unstaged(task.Pipeline, task.Action), string(text))
 }
 
 // BeforeSaveModes implements plugin.Surveyor. Linked tables cannot be emptied while outside rows refer to them, but a mirror then gets

@@ -9,6 +9,7 @@ import (
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
@@ -80,7 +81,9 @@ func (s *sink) swapTable(job string, pass int) *sink {
 	return &out
 }
 
-func (w *tableWriter) swapNote() string { return "swap " + w.task.Action + " " + w.s.Input.Table() }
+func (w *tableWriter) swapNote() notekey.Key {
+	return notekey.Swap(w.task.Action, w.s.Input.Table())
+}
 
 // notedSwap returns the staging table of a pass, or nil unless the pass is an unfinished swap.
 func (w *tableWriter) notedSwap(ctx context.Context, pass int) (*sink, error) {

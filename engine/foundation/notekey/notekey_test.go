@@ -1,0 +1,64 @@
+package notekey
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"testing"
+)
+
+func TestStoredKeysNeverChange(t *testing.T) {
+	pinned := []struct {
+		key    fmt.Stringer
+		stored string
+	}{
+		{Prepared(1, "PLUGIN"), "1-PLUGIN"},
+		{PreparedAgain(Prepared(1, "PLUGIN"), "REVISION"), "1-PLUGINREVISION"},
+		{Examined(Prepared(1, "PLUGIN"), "REVISION"), "1-PLUGINREVISION-examined"},
+		{Dropped(2), "dropped:2"},
+		{DeletedFirst(), "note:deleted first"},
+		{ReplacedEarly(), "note:replaced early"},
+		{Staged(), "note:staged"},
+		{Staging("ACTION", "TABLE"), "note:ACTION TABLE"},
+		{StagingPhase("NAME", "ID"), "note:NAME\nID"},
+		{TargetStarts(), "note:targets at the start"},
+		{Tallies(2, "RUN"), "note:rows written by pipeline 2 of run RUN"},
+		{CountingPipeline([]int{1, 2}, "RUN"), "note:pipeline that counts for [1 2] of run RUN"},
+		{FileForms("DIGEST"), "note:file forms DIGEST"},
+		{PartitionSpelling("DIGEST"), "note:partition spelling DIGEST"},
+		{MongoDBForms("ACTION", "TABLE", "COLLECTION"), "note:mongodb forms ACTION TABLE COLLECTION"},
+		{Swap("ACTION", "TABLE"), "note:swap ACTION TABLE"},
+		{LogBegan(2), "note:log began 2"},
+		{LogStopped(2), "note:log stopped 2"},
+		{LeftRows(), "note:left rows"},
+		{SuspendedRun(), "note:suspended run"},
+		{ClosedRows(), "note:closed-rows"},
+		{StartsOver(), "note:starts over"},
+		{RecordedCutover(), "note:recorded cutover"},
+		{Handover(), "note:handover"},
+		{SeaTunnelZone(), "note:seatunnel zone"},
+		{Writing(2), "note:writing pipeline 2"},
+		{Stopped(2), "note:stopped pipeline 2"},
+		{Revised("ITEM"), "note:revised ITEM"},
+		{FormerSpelling(2), "note:former spelling 2"},
+		{IgnoredFileOptions("DIGEST"), "note:ignored file options DIGEST"},
+		{Unstaged(2, "ACTION"), "note:unstaged 2 ACTION"},
+		{KeyPlacement("TOPIC", "TABLE"), "note:key placement TOPIC TABLE"},
+		{ReplicationSlot("SLOT", "DATABASE", "SERVER"), "note:replication slot SLOT of DATABASE on SERVER"},
+		{HostedWriting("ACTION"), "note:hosted writing ACTION"},
+		{HostedSink("ACTION", "TABLE"), "note:hosted sink ACTION TABLE"},
+		{HostedCommit("JOB", 2, "ACTION", "TABLE"), "note:hosted commit JOB 2 ACTION TABLE"},
+	}
+	for _, p := range pinned {
+		if p.key.String() != p.stored {
+			t.Errorf("the stored key %q has become %q", p.stored, p.key)
+		}
+	}
+	source, err := os.ReadFile("notekey.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if declared := regexp.MustCompile(`(?m)^func [A-Z]`).FindAll(source, -1); len(declared) != len(pinned) {
+		t.Errorf("%d keys are declared, but this test pins %d", len(declared), len(pinned))
+	}
+}
