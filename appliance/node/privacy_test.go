@@ -117,6 +117,7 @@ func readablePaths(jobs ...string) []string {
 }
 
 func TestViewersAndAnalystsSeeNoRowData(t *testing.T) {
+	t.Cleanup(state.DisableSearch()) // new errors must not need it
 	p := newPrivacyTest(t)
 	dir := t.TempDir()
 	input := filepath.Join(dir, "in.json")

@@ -27,8 +27,14 @@ func BenchmarkStepUnderLoad(b *testing.B) {
 	}
 	for from := 0; from < jobsThere; from += 5000 {
 		for _, sql := range []string{
-			`INSERT INTO job SELECT printf('%012d', i), 'job', 'BATCH', 'FINISHED', 0, 'RUN', 1, 'r' || i, '', substr(?, i * 1009 % 1000000 + 1, 1500), 'json', i, i, i, '', '', 1, 1, 1, 's' || i, 'o' || i, '{}', '' FROM n`,
-			`INSERT INTO job_run SELECT printf('%012d', i), 1, 'r' || i, '', 'job', 'BATCH', 'FINISHED', substr(?, i * 1009 % 1000000 + 1, 1500), 'json', i, i, i, '', '', '{}', NULL FROM n`} {
+			`INSERT INTO job(id, name, mode, status, allowed_ms, desired, run_no, run_id, restored_from, text, text_format, submit_ms,
+				start_ms, finish_ms, error, owner, epoch, attempt, version, submit_op, op_id, metrics_json, shape)
+				SELECT printf('%012d', i), 'job', 'BATCH', 'FINISHED', 0, 'RUN', 1, 'r' || i, '', substr(?, i * 1009 % 1000000 + 1, 1500),
+				'json', i, i, i, '', '', 1, 1, 1, 's' || i, 'o' || i, '{}', '' FROM n`,
+			`INSERT INTO job_run(job_id, run_no, run_id, restored_from, name, mode, status, text, text_format, submit_ms, start_ms, finish_ms,
+				error, owner, metrics_json, batch)
+				SELECT printf('%012d', i), 1, 'r' || i, '', 'job', 'BATCH', 'FINISHED', substr(?, i * 1009 % 1000000 + 1, 1500),
+				'json', i, i, i, '', '', '{}', NULL FROM n`} {
 			write(b, store, db.S(fmt.Sprintf("WITH RECURSIVE n(i) AS (SELECT %d UNION ALL SELECT i + 1 FROM n WHERE i + 1 < %d) ", from, from+5000)+sql, string(text)))
 		}
 	}

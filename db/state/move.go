@@ -92,11 +92,15 @@ func (j *Jobs) Move(ctx context.Context, id string, m Move) (Job, error) {
 		if m.Failure != nil {
 			statements = append(statements, j.event(id, string(ReasonFailure), m.Error, detailOf(m.Failure)))
 		}
-		if !m.To.Ended() {
-			return statements, nil
+		if m.To.Ended() {
+			end, err := j.end(ctx, id, m.To)
+			if err != nil {
+				return nil, err
+			}
+			statements = append(statements, end...)
 		}
-		end, err := j.end(ctx, id, m.To)
-		return append(statements, end...), err
+		parts, err := j.keepErrorParts(ctx, *job, m)
+		return append(statements, parts...), err
 	})
 }
 

@@ -166,7 +166,8 @@ func (j *Jobs) SavePipeline(ctx context.Context, p Pipeline, reasons ...FailureR
 		for _, f := range reasons {
 			d.statements = append(d.statements, j.failureEvent(p, f))
 		}
-		return d, nil
+		d.statements, err = j.withParts(ctx, d.statements, messageOf(p.Error, p.Failure).keep("pipeline", "job_id = ? AND id = ?", p.JobID, p.ID))
+		return d, err
 	})
 }
 

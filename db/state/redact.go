@@ -4,18 +4,17 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
-	"slices"
 	"strings"
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/conceal"
 )
 
-// Redactor removes row data from the texts of one job. An error is stored with its parts only once, in an event, but its text is
-// copied to runs, pipelines, tables and waiting reasons, where the Redactor finds it again. The zero Redactor changes nothing.
+// Redactor removes row data from the texts of one job. It looks up a text, or its first line, among the job's Messages, and
+// leaves all others to redact_search.go. The zero Redactor changes nothing.
 type Redactor struct {
 	public   map[string]string // for each text that may quote a row, what viewers get
+	lines    map[string]string // the same for their first lines
 	readable []string          // errors that are known to quote no row
 	closed   bool              // the errors could not be read, so every text is withheld
 }
@@ -24,9 +23,11 @@ type Redactor struct {
 func (r *Redactor) Add(text, public string) {
 	if r.public == nil {
 		r.public = map[string]string{}
+		r.lines = map[string]string{}
 	}
 	if text != "" && text != public {
 		r.public[text] = public
+		r.lines[strings.TrimSpace(firstLine(text))] = firstLine(public)
 	}
 	r.readable = append(r.readable, public)
 }
@@ -64,8 +65,8 @@ func (f *Failure) Message(text string) *advice.Message {
 	return f.Parts.In(text)
 }
 
-// headLength is how many bytes of its first line identify an error that was cut off. No stored text is cut before that.
-const headLength = 200
+// retrying precedes the first line of an error in the reason why a job waits, see master.Wait.
+const retrying = "retrying until this error is resolved: "
 
 // Text returns a text without row data. known is false if it has none of the declared errors, like the errors of earlier releases.
 func (r *Redactor) Text(text string) (public string, known bool) {
@@ -75,43 +76,14 @@ func (r *Redactor) Text(text string) (public string, known bool) {
 	if r.closed {
 		return conceal.Withheld, true
 	}
-	private, at := r.firstIn(text)
-	if private == "" {
-		isIn := func(readable string) bool { return readable != "" && strings.Contains(text, firstLine(readable)) }
-		return text, slices.ContainsFunc(r.readable, isIn)
+	if public, found := r.public[text]; found {
+		return public, true
 	}
-	rest, isWhole := strings.CutPrefix(text[at:], private)
-	if !isWhole {
-		return text[:at] + firstLine(r.public[private]), true
+	line := strings.TrimPrefix(text, retrying)
+	if public, found := r.lines[strings.TrimSpace(line)]; found {
+		return strings.TrimSuffix(text, line) + public, true
 	}
-	rest, _ = r.Text(rest)
-	return text[:at] + r.public[private] + rest, true
-}
-
-// firstIn returns the declared text that begins first in a text, and where, or "". Among several, the longest match wins.
-func (r *Redactor) firstIn(text string) (found string, at int) {
-	at = len(text)
-	longest := 0
-	for _, private := range slices.Sorted(maps.Keys(r.public)) {
-		head := firstLine(private)
-		from := strings.Index(text, head[:min(len(head), headLength)])
-		if from < 0 || from > at {
-			continue
-		}
-		if length := commonPrefix(text[from:], private); from < at || length > longest {
-			found = private
-			at = from
-			longest = length
-		}
-	}
-	return found, at
-}
-
-func commonPrefix(a, b string) (length int) {
-	for length < min(len(a), len(b)) && a[length] == b[length] {
-		length++
-	}
-	return length
+	return r.search(text)
 }
 
 // firstLine returns the first line that is not empty, or else the whole text.
@@ -127,24 +99,14 @@ func (j *Jobs) Redactor(ctx context.Context, jobID string) (*Redactor, error) {
 	for _, m := range messages {
 		r.AddFailure(m.Text, m.Failure)
 	}
+	for _, m := range messages {
+		if public, found := r.public[m.Text]; found && m.whole() != m.Text {
+			before, _ := r.Text(m.Before) // it may be the error of another pipeline
+			after, _ := r.Text(m.After)
+			r.Add(m.whole(), before+public+after)
+		}
+	}
 	err = errors.Join(err, j.addExpiredErrors(ctx, jobID, r))
 	r.closed = err != nil
 	return r, err
-}
-
-// addExpiredErrors withholds the errors that have outlived their events, because nothing tells any more whether they quote rows.
-func (j *Jobs) addExpiredErrors(ctx context.Context, jobID string, to *Redactor) error {
-	rows, err := j.query(ctx, `SELECT error FROM (
-			SELECT error, submit_ms FROM job WHERE id = ?1
-			UNION SELECT error, submit_ms FROM job_run WHERE job_id = ?1
-			UNION SELECT p.error, job.submit_ms FROM pipeline p JOIN job ON job.id = p.job_id WHERE p.job_id = ?1
-			UNION SELECT reason, since_ms FROM source_table WHERE job_id = ?1 AND state IN (?2, ?3))
-		WHERE error <> '' AND submit_ms <= (SELECT iif(id > 1, at_ms, 0) FROM event ORDER BY id LIMIT 1)
-		AND NOT EXISTS (SELECT 1 FROM event WHERE job_id = ?1 AND message <> ''
-			AND iif(kind IN ('FAILURE', 'OFFLINE', 'MOVED'), instr(error, message), instr(message, error)))`,
-		jobID, string(TableFailed), string(TableOutOfSync))
-	for _, r := range rows {
-		to.Add(r.text(), conceal.Withheld)
-	}
-	return err
 }

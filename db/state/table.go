@@ -156,12 +156,17 @@ func (j *Jobs) SaveTables(ctx context.Context, jobID string, pipeline, attempt i
 				old[t.Name] = t
 			}
 		}
+		var parts []db.Statement
 		for _, t := range tables {
 			t.Pipeline = pipeline
 			t.Reason = storable(t.Reason)
 			t.ReasonParts = advice.Pack(t.ReasonParts.In(t.Reason))
 			t.NoResync = secret.Mask(t.NoResync)
-			out = append(out, j.tableChange(jobID, old[t.Name], t)...)
+			if change := j.tableChange(jobID, old[t.Name], t); change != nil {
+				out = append(out, change...)
+				reason := messageOf(t.Reason, &Failure{Parts: t.ReasonParts})
+				parts = append(parts, reason.keep("source_table", "job_id = ? AND pipeline_id = ? AND name = ?", jobID, pipeline, t.Name)...)
+			}
 			delete(old, t.Name)
 		}
 		for _, name := range slices.Sorted(maps.Keys(old)) {
@@ -170,7 +175,7 @@ func (j *Jobs) SaveTables(ctx context.Context, jobID string, pipeline, attempt i
 		if len(out) == 0 {
 			return nil, nil
 		}
-		return append(guard, out...), nil
+		return j.withParts(ctx, append(guard, out...), parts)
 	})
 }
 
@@ -210,7 +215,7 @@ func (j *Jobs) tableChange(jobID string, old, t Table) []db.Statement {
 func tableTransition(old, t Table) (resyncing bool, kind string) {
 	copies := func(s TableState) bool { return s == TableWaiting || s == TableCopying }
 	resyncing = copies(t.State) && (old.resyncing || (old.State != "" && !copies(old.State)))
-	hasNewParts := t.Reason != old.Reason && t.ReasonParts.In(t.Reason).IsAboutRows() // the Redactor needs their event
+	hasNewParts := t.Reason != old.Reason && t.ReasonParts.In(t.Reason).IsAboutRows() // nodes of 0.4.0 find them only in an event
 	switch {
 	case resyncing && !old.resyncing:
 		kind = TableResyncKind
