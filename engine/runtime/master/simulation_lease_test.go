@@ -53,7 +53,12 @@ func (sw *simWorker) granted(grant rpc.Grant, sent time.Time) {
 	if w.mutant == mutantLeaseFromReceipt {
 		sent = sw.wall()
 	}
-	sw.rules.Renew(grant, sent, sw.wall())
+	if sw.rules.Renew(grant, sent, sw.wall()) {
+		if sw.wall().Sub(sw.renewed) > w.lease {
+			sw.regained = sw.wall()
+		}
+		sw.renewed = sent
+	}
 	confirmed := sw.enforce() == worker.Confirmed
 	standsForAnswer := w.mutant == mutantRenewalResumes || (w.mutant == mutantUnanswered && confirmed)
 	if standsForAnswer {

@@ -24,6 +24,9 @@ type simWorker struct {
 	volumes  simVolumes
 	waking   bool
 	watched  bool
+
+	renewed  time.Time // when the newest granted renewal was sent
+	regained time.Time // when the lease was granted after a time in which the master could take the node for lost
 }
 
 // simSession is a stream between a worker and a master.
@@ -168,7 +171,11 @@ func (sw *simWorker) take(s *simSession, o *rpc.DesiredTasks) {
 	for _, key := range stops {
 		sw.tasks[key].stop("no longer assigned to this node")
 	}
+	wasPaused := sw.enforced == worker.Paused
 	start := sw.resume()
+	if wasPaused && start && s.sent[o.Seq].Before(sw.regained) {
+		w.fail("P3: %s resumes on the answer to a report from before it regained its lease", sw.n.id)
+	}
 	if w.mutant == mutantStartedTwice {
 		for _, spec := range order.Tasks {
 			if t := sw.tasks[spec.TaskKey]; t != nil && t.state == rpc.Stopped {
