@@ -32,6 +32,12 @@ func (a *alteration) apply(d *definition) error {
 	}
 	before := *d
 	renamed := a.applyToColumns(d)
+	for i, c := range d.columns {
+		if c.Name == "" || d.find(c.Name) != i { // as when the definition is newer than a rename, and has the old name again
+			a.fail("a second column with the name " + c.Name)
+			return a.err
+		}
+	}
 	a.applyToIndexes(d, renamed)
 	if key := d.findIndex(primary); key >= 0 {
 		for _, name := range d.indexes[key].names() {

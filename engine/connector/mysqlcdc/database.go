@@ -202,8 +202,8 @@ func (db *database) Open(ctx context.Context, from cdc.Offset, tables []*record.
 	return l, nil
 }
 
-// openAt opens the log as the replica with an ID, and takes the definitions of the tables as they are given.
-func (db *database) openAt(ctx context.Context, at offset, tables []*record.Schema, id idChooser) (*log, error) {
+// newLog returns a log that is not connected yet.
+func (db *database) newLog(at offset, tables []*record.Schema) *log {
 	l := &log{db: db, at: at, gtids: parseGTIDs(at.gtids, db.mariadb), epoch: 1, drops: new(sync.Map), maps: map[uint64]*table{}, named: map[record.TablePath]*table{},
 		databases: map[string]bool{}, indirect: map[record.TablePath]bool{}, prepared: map[string][]int{}}
 	l.mappedAncestors = map[uint64]mappedAncestor{}
@@ -213,6 +213,12 @@ func (db *database) openAt(ctx context.Context, at offset, tables []*record.Sche
 		l.named[name] = t
 		l.databases[name.Database] = true
 	}
+	return l
+}
+
+// openAt opens the log as the replica with an ID, and takes the definitions of the tables as they are given.
+func (db *database) openAt(ctx context.Context, at offset, tables []*record.Schema, id idChooser) (*log, error) {
+	l := db.newLog(at, tables)
 	byFile, err := db.find(ctx, at)
 	if err != nil {
 		return nil, err

@@ -180,6 +180,9 @@ func (d *dump) next() error {
 	if err := d.header(); err != nil {
 		return err
 	}
+	if d.left == 0 {
+		return errShort
+	}
 	status, err := d.in.ReadByte()
 	d.left--
 	switch {

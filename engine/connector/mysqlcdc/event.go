@@ -1,6 +1,7 @@
 package mysqlcdc
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -152,6 +153,13 @@ func (r *events) read(from io.Reader, checksum int) (*event, error) {
 	n := int(e.size) - headerSize
 	if r.limit.Refuses(int64(n)) && e.mayBeCut() {
 		return e, e.readBeginning(from, n)
+	}
+	if n > max(cap(r.buf), maxKeptBuffer) { // a damaged header alone must not allocate a gigabyte
+		start := make([]byte, maxKeptBuffer)
+		if _, err := io.ReadFull(from, start); err != nil {
+			return nil, noEOF(err)
+		}
+		from = io.MultiReader(bytes.NewReader(start), from)
 	}
 	if cap(r.buf) < n || (cap(r.buf) > maxKeptBuffer && n < maxKeptBuffer) {
 		r.buf = make([]byte, n, max(n, 1<<14))

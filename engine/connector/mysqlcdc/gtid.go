@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math/bits"
 	"slices"
 	"strings"
 
 	"github.com/go-mysql-org/go-mysql/mysql"
-	"github.com/go-mysql-org/go-mysql/serialization"
 	"github.com/google/uuid"
+
+	"seikan/engine/foundation/lazyregexp"
 )
 
 // taggedSet is a set of MySQL's transactions, by the tag of their GTIDs (MySQL 8.3 and newer), which go-mysql's sets do not have. Most have the tag "".
@@ -18,6 +20,8 @@ type taggedSet map[string]*mysql.MysqlGTIDSet
 
 // taggedFormat marks an encoded set with tags, in the first and the last byte of its count.
 const taggedFormat = 1<<56 | 1
+
+var validTag = lazyregexp.New(`^[a-z_][a-z0-9_]*$`)
 
 func (s taggedSet) of(tag string) *mysql.MysqlGTIDSet {
 	if s[tag] == nil {
@@ -93,7 +97,11 @@ func decodeTaggedSet(b []byte) gtidSet {
 			tag = string(c.take(int(c.uint(1) >> 1)))
 		}
 		for intervals := c.uint(8); intervals > 0 && !c.bad; intervals-- {
-			s.of(tag).AddSet(mysql.NewUUIDSet(server, mysql.Interval{Start: int64(c.uint(8)), Stop: int64(c.uint(8))}))
+			numbers := mysql.Interval{Start: int64(c.uint(8)), Stop: int64(c.uint(8))}
+			if numbers.Start < 1 || numbers.Stop <= numbers.Start || (tag != "" && !validTag.MatchString(tag)) {
+				return nil
+			}
+			s.of(tag).AddSet(mysql.NewUUIDSet(server, numbers))
 		}
 	}
 	if c.bad {
@@ -121,17 +129,37 @@ func (s taggedSet) Clone() gtidSet {
 	return out
 }
 
-// taggedGTID returns the GTID of an event that begins a transaction with a tag.
+// taggedGTID returns the GTID of an event that begins a transaction with a tag. go-mysql's reader gets numbers from 2^55 on wrong.
 func taggedGTID(body []byte) (string, error) {
-	server := &serialization.FieldIntFixed{Length: 16}
-	number := &serialization.FieldIntVar{}
-	tag := &serialization.FieldString{}
-	m := serialization.Message{Format: serialization.Format{Fields: []serialization.Field{{Type: &serialization.FieldIntFixed{Length: 1}}, {Type: server}, {Type: number}, {Type: tag}}}}
-	if len(body) < 3 {
-		return "", errShort
+	c := cursor{b: body}
+	for range 3 { // the version, the size, and the last field that a reader must know
+		c.serialized()
 	}
-	if err := serialization.Unmarshal(body, &m); err != nil || len(server.Value) != 16 || tag.Value == "" {
-		return "", errors.Join(errors.New("a tagged GTID cannot be read"), err)
+	field := func(id uint64) uint64 {
+		if c.serialized() != id {
+			c.bad = true
+		}
+		return c.serialized()
 	}
-	return fmt.Sprintf("%s:%s:%d", uuid.UUID(server.Value), tag.Value, number.Value), nil
+	field(0) // flags
+	server := uuid.UUID{byte(field(1))}
+	for i := 1; i < len(server); i++ {
+		server[i] = byte(c.serialized())
+	}
+	number := field(2) >> 1 // the lowest bit is the sign
+	tag := string(c.take(int(field(3))))
+	if c.bad || !validTag.MatchString(tag) {
+		return "", errors.New("a tagged GTID cannot be read")
+	}
+	return fmt.Sprintf("%s:%s:%d", server, tag, number), nil
+}
+
+// serialized reads a number of MySQL's serialization format, whose first byte ends with a one for each further byte.
+func (c *cursor) serialized() uint64 {
+	first := c.uint(1)
+	more := bits.TrailingZeros64(^first)
+	if more == 8 {
+		return c.uint(8)
+	}
+	return (first | c.uint(more)<<8) >> (more + 1)
 }

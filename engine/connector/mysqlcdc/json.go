@@ -27,6 +27,8 @@ const (
 	jsonString      = 0xc
 	jsonOpaque      = 0xf
 	jsonDepth       = 100 // of the server
+	jsonGrowth      = 8   // no byte becomes more characters than this
+	base64Line      = 57  // bytes after which the server begins a new line
 )
 
 var errJSON = advice.Errorf("a JSON value of the binary log cannot be read")
@@ -36,15 +38,19 @@ func appendJSON(dst, raw []byte) ([]byte, error) {
 	if len(raw) == 0 { // a column that was added, or an ignored error
 		return append(dst, "null"...), nil
 	}
-	return jsonValue(dst, raw[0], raw[1:], 0)
+	return jsonValue(dst, raw[0], raw[1:], 0, len(dst)+jsonGrowth*len(raw))
 }
 
-func jsonValue(dst []byte, kind byte, b []byte, depth int) ([]byte, error) {
+// jsonValue fails if dst is longer than limit. Only members that overlap lead there, and their text could grow exponentially.
+func jsonValue(dst []byte, kind byte, b []byte, depth, limit int) ([]byte, error) {
+	if len(dst) > limit {
+		return dst, errJSON
+	}
 	if kind <= jsonLargeArray {
 		if depth > jsonDepth {
 			return dst, errJSON
 		}
-		return jsonContainer(dst, kind, b, depth)
+		return jsonContainer(dst, kind, b, depth, limit)
 	}
 	c := cursor{b: b}
 	switch kind {
@@ -67,7 +73,11 @@ func jsonValue(dst []byte, kind byte, b []byte, depth int) ([]byte, error) {
 	case jsonUint64:
 		dst = strconv.AppendUint(dst, c.uint(8), 10)
 	case jsonDouble:
-		dst = jsonFloat(dst, math.Float64frombits(c.uint(8)))
+		f := math.Float64frombits(c.uint(8))
+		if math.IsNaN(f) || math.IsInf(f, 0) {
+			return dst, errJSON
+		}
+		dst = jsonFloat(dst, f)
 	case jsonString:
 		dst = jsonText(dst, c.take(c.jsonLength()))
 	case jsonOpaque:
@@ -95,7 +105,7 @@ func (c *cursor) jsonLength() (n int) {
 }
 
 // jsonContainer writes an object or an array: the number of members, the size, the places of keys and values, and then these.
-func jsonContainer(dst []byte, kind byte, b []byte, depth int) ([]byte, error) {
+func jsonContainer(dst []byte, kind byte, b []byte, depth, limit int) ([]byte, error) {
 	size, object := 2, kind <= jsonLargeObject
 	if kind == jsonLargeObject || kind == jsonLargeArray {
 		size = 4
@@ -142,7 +152,7 @@ func jsonContainer(dst []byte, kind byte, b []byte, depth int) ([]byte, error) {
 			value = b[at:]
 		}
 		var err error
-		if dst, err = jsonValue(dst, kind, value, depth+1); err != nil {
+		if dst, err = jsonValue(dst, kind, value, depth+1, limit); err != nil {
 			return dst, err
 		}
 	}
@@ -193,12 +203,16 @@ func jsonFloat(dst []byte, f float64) []byte {
 // jsonOther writes values that JSON does not have: numbers with all their digits, and texts for the others.
 func jsonOther(dst []byte, kind byte, b []byte) []byte {
 	switch {
-	case kind == typeDecimal && len(b) > 2 && len(b) == 2+decimalSize(int(b[0]), int(b[1])):
+	case kind == typeDecimal && len(b) > 2 && b[1] <= b[0] && len(b) == 2+decimalSize(int(b[0]), int(b[1])):
 		return appendDecimal(dst, b[2:], int(b[0]), int(b[1]))
 	case len(b) == 8 && (kind == typeDate || kind == typeTime || kind == typeDateTime || kind == typeTimestamp):
 		return append(jsonMoment(append(dst, '"'), kind, int64(littleUint(b))), '"')
 	}
-	return fmt.Appendf(dst, `"base64:type%d:%s"`, kind, base64.StdEncoding.EncodeToString(b))
+	dst = fmt.Appendf(dst, `"base64:type%d:`, kind)
+	for ; len(b) > base64Line; b = b[base64Line:] {
+		dst = append(base64.StdEncoding.AppendEncode(dst, b[:base64Line]), `\n`...)
+	}
+	return append(base64.StdEncoding.AppendEncode(dst, b), '"')
 }
 
 func jsonMoment(dst []byte, kind byte, n int64) []byte {

@@ -85,7 +85,7 @@ func previousGTIDs(e *event) gtidSet {
 	}
 	c := cursor{b: e.body}
 	var texts []string
-	for range c.uint(4) & (1<<28 - 1) {
+	for n := c.uint(4) & (1<<28 - 1); n > 0 && !c.bad; n-- {
 		domain := c.uint(4)
 		server := c.uint(4)
 		number := c.uint(8)

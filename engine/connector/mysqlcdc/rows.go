@@ -67,6 +67,9 @@ func (l *log) change(e *event, how rowEvent) error {
 		c.take(int(c.uint(2)) - 2)
 	}
 	n := c.length()
+	if !mapped && c.bad {
+		return errShort
+	}
 	if !mapped && n > 0 { // an event without columns only ends a statement
 		return retry.Permanent(advice.AboutSetup(fmt.Errorf("the log has rows without the name of their table after %s; "+
 			"name the start of a transaction as the position, see SHOW BINLOG EVENTS", l.at.place())))
@@ -203,6 +206,9 @@ func inflatedSize(b []byte) int64 {
 	return int64(bigUint(b[1 : 1+b[0]&7]))
 }
 
+// maxInflation is the greatest ratio of zlib.
+const maxInflation = 1032
+
 // inflate unpacks MariaDB's log_bin_compress: a byte with the number of bytes of the length, the length, and zlib.
 func inflate(b []byte) ([]byte, error) {
 	if len(b) == 0 || len(b) < 1+int(b[0]&7) {
@@ -211,7 +217,7 @@ func inflate(b []byte) ([]byte, error) {
 	size := int(b[0] & 7)
 	n := bigUint(b[1 : 1+size])
 	in, err := zlib.NewReader(bytes.NewReader(b[1+size:]))
-	if err != nil || n > maxEvent {
+	if err != nil || n > min(maxEvent, maxInflation*uint64(len(b))) {
 		return nil, errors.Join(errShort, err)
 	}
 	out := make([]byte, n)

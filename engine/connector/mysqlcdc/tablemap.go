@@ -108,6 +108,10 @@ func (c *cursor) length() int {
 	case 0xfe:
 		n = c.uint(8)
 	}
+	if n > maxEvent {
+		*c = cursor{bad: true}
+		return 0
+	}
 	return int(n)
 }
 
@@ -141,12 +145,15 @@ func parseTableMap(c cursor, mariadb bool) (*tableMap, error) {
 	for _, kind := range kinds {
 		m.columns = append(m.columns, formatOf(kind, &meta))
 	}
-	if c.bad || meta.bad {
-		return nil, errShort
-	}
 	for len(c.b) > 0 && !c.bad {
 		field := c.uint(1)
 		m.metadata(field, cursor{b: c.take(c.length())}, mariadb)
+	}
+	if c.bad || meta.bad || len(kinds) == 0 {
+		return nil, errShort
+	}
+	if i := slices.IndexFunc(m.columns, format.impossible); i >= 0 {
+		return nil, fmt.Errorf("the log gives column %d an impossible size", i+1)
 	}
 	if m.names != nil && len(m.names) != len(m.columns) {
 		return nil, fmt.Errorf("the log names %d of the %d columns", len(m.names), len(m.columns))
@@ -178,6 +185,19 @@ func formatOf(kind byte, meta *cursor) format {
 		}
 	}
 	return f
+}
+
+// impossible reports whether no server has a column of this size.
+func (f format) impossible() bool {
+	switch f.kind {
+	case typeDecimal:
+		return f.a == 0 || f.b > f.a
+	case typeTimestamp2, typeDateTime2, typeTime2:
+		return f.a > 6
+	case typeBlob, typeGeometry, typeJSON, typeVector, mariaBlobCompressed:
+		return f.a == 0 || f.a > 4
+	}
+	return false
 }
 
 func (m *tableMap) metadata(field uint64, c cursor, mariadb bool) {

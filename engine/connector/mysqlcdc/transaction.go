@@ -41,7 +41,7 @@ func (l *log) control(ctx context.Context, e *event, q loggedQuery) (bool, error
 		}
 		l.compound = true
 	case q.text == "ROLLBACK":
-		u.undone = u.written
+		u.undone = append(u.undone, u.written...)
 		l.commit(e)
 	case q.text == "COMMIT":
 		l.commit(e)

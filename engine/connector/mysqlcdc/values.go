@@ -200,7 +200,7 @@ func appendMoment(dst, raw []byte, f format) []byte {
 		if f.kind == typeTimestamp {
 			seconds = littleUint(raw)
 		}
-		if seconds == 0 {
+		if bigUint(raw) == 0 { // MariaDB has times within the first second
 			dst = append(dst, "0000-00-00 00:00:00"...)
 		} else {
 			dst = time.Unix(int64(seconds), 0).UTC().AppendFormat(dst, time.DateTime)
