@@ -30,7 +30,7 @@ func TestColumnsFollowStatements(t *testing.T) {
 }
 
 func TestColumnsHaveTheirContent(t *testing.T) {
-	modern(t, func(t *testing.T, s *server) {
+	cdctest.Everywhere(t, []string{"mariadb", "mysql"}, newServer, func(t *testing.T, s *server) {
 		cdctest.Contents(t, "json", s.exec, func(options string, from *cdctest.Saved) *cdctest.Run {
 			return s.follow(options+`, table-names = ["`+s.name+`.t"]`, from)
 		})

@@ -29,6 +29,7 @@ type server struct {
 	part           string
 	address, name  string
 	user, password string
+	player         *player // nil unless a tape stands in for the server
 }
 
 // products are the parts with the servers to test.
@@ -75,7 +76,13 @@ func (s *server) open(database string) *sql.DB {
 func (s *server) exec(statements ...string) {
 	s.t.Helper()
 	for _, text := range statements {
-		if _, err := s.db.ExecContext(context.Background(), text); err != nil {
+		var err error
+		if s.player != nil {
+			err = s.player.exec(text)
+		} else {
+			_, err = s.db.ExecContext(context.Background(), text)
+		}
+		if err != nil {
 			s.t.Fatalf("%.200s: %v", text, err)
 		}
 	}
@@ -91,7 +98,7 @@ func (s *server) follow(options string, from *cdctest.Saved) *cdctest.Run {
 	return cdctest.Start(s.t, "MySQL-CDC", s.block(options), from)
 }
 
-func same(t *testing.T, what string, got []string, want ...string) {
+func same(t testing.TB, what string, got []string, want ...string) {
 	t.Helper()
 	if !slices.Equal(got, want) {
 		t.Errorf("%s:\n%s\nwant\n%s", what, strings.Join(got, "\n"), strings.Join(want, "\n"))

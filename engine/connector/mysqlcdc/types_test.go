@@ -10,13 +10,8 @@ import (
 	"seikan/engine/record"
 )
 
-// everyType has a column of each type that all servers have, and everyValue rows with the values at their limits.
+// everyValue inserts rows with the values at the limits of everyType.
 const (
-	everyType = "CREATE TABLE every (id int AUTO_INCREMENT PRIMARY KEY, flag int NOT NULL DEFAULT 0, a tinyint(1), b tinyint, c tinyint unsigned, d smallint, e smallint unsigned, f mediumint, g mediumint unsigned," +
-		" h int, i int unsigned, j bigint, k bigint unsigned, l decimal(10,2), m decimal(38,18), n decimal(65,30), o decimal(5,0) unsigned, p float, q double, r float unsigned," +
-		" s bit(1), t bit(10), u bit(64), v year, w date, x time, y time(3), z datetime, aa datetime(6), ab timestamp NULL, ac timestamp(6) NULL," +
-		" ad char(4), ae varchar(10), af varchar(300), ag text, ah longtext, ai binary(4), aj varbinary(4), ak blob, al enum('red','it''s','gr,een'), am set('a','b','c''d')," +
-		" an varchar(20) CHARACTER SET latin1, ao text CHARACTER SET gbk, ap char(3) CHARACTER SET utf16, aq varchar(10) CHARACTER SET cp1251, ar varchar(10) CHARACTER SET sjis, at tinytext, au mediumblob, av json, aw point)"
 	everyValue = "SET time_zone = '+00:00', sql_mode = ''; INSERT INTO every (flag) VALUES (0);" +
 		" INSERT INTO every (a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, x, y, z, aa, ab, ac, ad, ae, af, ag, ah, ai, aj, ak, al, am, an, ao, ap, aq, ar, at, au, av, aw) VALUES" +
 		" (1, -128, 255, -32768, 65535, -8388608, 16777215, -2147483648, 4294967295, -9223372036854775808, 18446744073709551615, -12345678.90, -12345678901234567890.123456789012345678," +

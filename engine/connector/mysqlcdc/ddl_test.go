@@ -1,5 +1,3 @@
-//go:build cdc
-
 package mysqlcdc
 
 import (
@@ -11,8 +9,19 @@ import (
 
 	driver "github.com/go-sql-driver/mysql"
 
+	"seikan/engine/connector/framework/cdc/cdctest"
 	"seikan/engine/record"
 )
+
+// everyType has a column of each type that all servers have.
+const everyType = "CREATE TABLE every (id int AUTO_INCREMENT PRIMARY KEY, flag int NOT NULL DEFAULT 0, a tinyint(1), b tinyint, c tinyint unsigned," +
+	" d smallint, e smallint unsigned, f mediumint, g mediumint unsigned, h int, i int unsigned, j bigint, k bigint unsigned," +
+	" l decimal(10,2), m decimal(38,18), n decimal(65,30), o decimal(5,0) unsigned, p float, q double, r float unsigned, s bit(1)," +
+	" t bit(10), u bit(64), v year, w date, x time, y time(3), z datetime, aa datetime(6), ab timestamp NULL, ac timestamp(6) NULL," +
+	" ad char(4), ae varchar(10), af varchar(300), ag text, ah longtext, ai binary(4), aj varbinary(4), ak blob," +
+	" al enum('red','it''s','gr,een'), am set('a','b','c''d'), an varchar(20) CHARACTER SET latin1, ao text CHARACTER SET gbk," +
+	" ap char(3) CHARACTER SET utf16, aq varchar(10) CHARACTER SET cp1251, ar varchar(10) CHARACTER SET sjis, at tinytext, au mediumblob," +
+	" av json, aw point)"
 
 // ddlStep is some statements, and the events that they cause. A prefix limits it to one product.
 type ddlStep struct{ statements, events string }
@@ -71,12 +80,13 @@ func definitionLines(s *record.Schema) (lines []string) {
 	return lines
 }
 
+// modern runs a test on the tapes of MariaDB and MySQL 8.4, or on these servers if it is part of TestOnLiveServers.
 func modern(t *testing.T, test func(t *testing.T, s *server)) {
-	everywhere(t, func(t *testing.T, s *server) {
-		if s.part != "mysql56" {
-			test(t, s)
-		}
-	})
+	open := tapedServer
+	if strings.HasPrefix(t.Name(), "TestOnLiveServers/") {
+		open = newServer
+	}
+	cdctest.Everywhere(t, []string{"mariadb", "mysql"}, open, test)
 }
 
 func TestDefinitionsAreThoseOfTheCatalog(t *testing.T) {
