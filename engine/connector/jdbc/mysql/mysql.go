@@ -107,8 +107,9 @@ func (d family) Compared(_ int, c record.Column) string {
 		return utcArgument
 	case c.Type.Kind == record.Decimal && c.Type.Scale == 0:
 		return "CAST(? AS DECIMAL(65,0))"
-	case c.Type.Kind == record.Decimal:
-		return "CAST(? AS DECIMAL(65,30))"
+	case c.Type.Kind == record.Decimal: // the cast must hold the column's digits on both sides of the point
+		whole := c.Type.Precision - c.Type.Scale
+		return fmt.Sprintf("CAST(? AS DECIMAL(65,%d))", max(c.Type.Scale, min(maxScale, maxPrecision-whole)))
 	case c.Type.Kind == record.Bytes && strings.HasPrefix(c.Source, "bit"):
 		return "CAST(CONV(HEX(?), 16, 10) AS UNSIGNED)"
 	case c.Name != "" && paddedInIndex(c): // no index applies to a bound that depends on the row

@@ -56,7 +56,7 @@ func (d family) Publish(ctx context.Context, conn *sql.Conn, r dialect.Replaceme
 		return errors.Join(errors.New("another job has been replacing the table for an hour"), dialect.Failed(d, err, lock))
 	}
 	err := d.replaceTable(ctx, conn, r, more)
-	if err != nil {
+	if err != nil && (isMissingTable(err) || !retry.IsPermanent(err)) {
 		if there, unknown := d.exists(ctx, conn, record.TablePath{Table: dialect.Markers}); !there && unknown == nil { // another job has just dropped it
 			err = errors.Join(dialect.ErrRaced, err)
 		}
@@ -137,7 +137,8 @@ func (d family) swapIn(ctx context.Context, conn *sql.Conn, r dialect.Replacemen
 func (d family) watched(ctx context.Context, conn *sql.Conn, path record.TablePath) (watched, referenced bool, err error) {
 	const find = `SELECT (SELECT COUNT(*) FROM information_schema.triggers WHERE event_object_schema = COALESCE(?, DATABASE()) AND event_object_table = ?) +
   (SELECT COUNT(*) FROM information_schema.referential_constraints WHERE constraint_schema = COALESCE(?, DATABASE()) AND table_name = ?) > 0,
-  (SELECT COUNT(*) FROM information_schema.referential_constraints WHERE unique_constraint_schema = COALESCE(?, DATABASE()) AND referenced_table_name = ? AND table_name <> referenced_table_name) > 0`
+  (SELECT COUNT(*) FROM information_schema.referential_constraints WHERE unique_constraint_schema = COALESCE(?, DATABASE()) AND referenced_table_name = ?
+    AND (constraint_schema <> unique_constraint_schema OR table_name <> referenced_table_name)) > 0`
 	table := d.named(path)
 	err = conn.QueryRowContext(ctx, find, slices.Concat(table, table, table)...).Scan(&watched, &referenced)
 	return watched, referenced, dialect.Failed(d, err, find)

@@ -38,10 +38,14 @@ func (d family) Suffix(ctx context.Context, conn *sql.Conn, path record.TablePat
 	return " DEFAULT CHARACTER SET utf8mb4", dialect.Failed(d, err, ask)
 }
 
-func (family) Comment(text string, table bool) string {
+// Comment cuts a text to the limit of the server. Only MySQL and MariaDB are known to count characters, and not bytes.
+func (d family) Comment(text string, table bool) string {
 	limit := 1024
 	if table {
 		limit = 2048
+	}
+	if characters := []rune(text); mysqlOrMariaDB(d.Name()) {
+		limit = len(string(characters[:min(limit, len(characters))]))
 	}
 	return " COMMENT '" + strings.NewReplacer("'", "''", `\`, `\\`).Replace(dialect.Shortened(text, limit)) + "'"
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/record"
 )
@@ -74,7 +75,8 @@ func mysqlDefault(text, extra string, mariadb bool, t record.Type) any {
 		}
 		return nil
 	case mariadb && quoted:
-		return strings.ReplaceAll(text[1:len(text)-1], "''", "'")
+		value, _ := sqltext.Token{Text: text}.Value(sqltext.MySQL) // it is a string
+		return value
 	case mariadb, t.Kind != record.String && t.Kind != record.Date && t.Kind != record.Timestamp, strings.HasPrefix(text, "CURRENT_TIMESTAMP"):
 		return nil
 	}
@@ -108,7 +110,7 @@ func (d family) Kept(c record.Column) (string, bool) {
 		return c.Source, true
 	}
 	m := mysqlFull.FindStringSubmatch(c.Source)
-	if m == nil || (m[2] == "" && slices.Contains([]string{"char", "varchar", "binary", "varbinary", "decimal", "bit"}, m[1])) {
+	if m == nil || (m[2] == "" && slices.Contains([]string{"char", "varchar", "binary", "varbinary", "decimal", "bit", "enum", "set"}, m[1])) {
 		return "", false
 	}
 	was, _ := parseType(c.Source).typeOf(d.target)

@@ -2,5 +2,3 @@ package postgres
 
 // kingbaseDialect is for KingbaseES, whose SQL is that of PostgreSQL 12.
 type kingbaseDialect struct{ variant }
-
-func (d kingbaseDialect) Overriding() string { return d.family.Overriding() }

@@ -191,12 +191,13 @@ func (r *objectRow) isRoutine() bool { return strings.HasPrefix(r.Key, "pg_proc"
 
 var (
 	bareWord   = lazyregexp.New(`[\pL_][\pL\pN_$]*`)
+	bodyQuote  = lazyregexp.New(`\$(function|procedure)x*\$`) // would become a part of the word that it touches
 	quotedWord = lazyregexp.New(`"(?:[^"\n]|"")+"`)
 )
 
 // wordsOf returns all that may be a name in some SQL, including its strings, which may be dynamic SQL.
 func wordsOf(text string) []string {
-	words := bareWord.FindAllString(strings.ToLower(text), -1)
+	words := bareWord.FindAllString(bodyQuote.ReplaceAllString(strings.ToLower(text), " "), -1)
 	for _, quoted := range quotedWord.FindAllString(text, -1) {
 		words = append(words, strings.ReplaceAll(quoted[1:len(quoted)-1], `""`, `"`))
 	}

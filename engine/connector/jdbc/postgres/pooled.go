@@ -19,13 +19,18 @@ func (c *pgConn) setUp(ctx context.Context, settings string, bouncer bool) error
 			return err
 		}
 		if pid := string(answer[0].Rows[0][0]); pid != strconv.FormatUint(uint64(c.PID()), 10) { // PgBouncer makes up a PID
-			c.local = strings.ReplaceAll(settings, "SET ", "SET LOCAL ")
+			c.local = localSettings(settings)
 			return nil
 		}
 		c.direct = true
 	}
 	_, err := c.Exec(ctx, settings).ReadAll()
 	return err
+}
+
+// localSettings limits statements to their transaction. The word SET may also occur in the name of a schema.
+func localSettings(settings string) string {
+	return "SET LOCAL " + strings.ReplaceAll(strings.TrimPrefix(settings, "SET "), "; SET ", "; SET LOCAL ")
 }
 
 // enter begins a transaction with the settings if the next statement needs them. leave must follow.

@@ -212,7 +212,13 @@ func (variant) Scattered(context.Context, *sql.Conn, record.TablePath, string) (
 	return false, nil
 }
 
-func (variant) Overriding() string { return "" }
+// Overriding is not left to the product's own type, whose methods Move and Replace do not reach.
+func (d variant) Overriding() string {
+	if d.target.Product == jdbcurl.Kingbase {
+		return d.family.Overriding()
+	}
+	return ""
+}
 
 func (d variant) Bulk(ctx context.Context, conn *sql.Conn, s *dialect.Target) (dialect.BulkTable, error) {
 	const list = `SELECT a.attname, CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.oid END
