@@ -2,6 +2,8 @@ package postgres
 
 import (
 	"testing"
+
+	"seikan/engine/connector/jdbc/replaytest"
 )
 
 func TestAStandbyDoesNotFollowACloneOfItsPrimary(t *testing.T) {
@@ -17,6 +19,26 @@ func TestAStandbyDoesNotFollowACloneOfItsPrimary(t *testing.T) {
 	} {
 		if standby.follows(other) {
 			t.Errorf("the standby follows %s", name)
+		}
+	}
+}
+
+func TestOnlyAStandbyOfTheTargetIsTheSameServer(t *testing.T) {
+	for _, test := range []struct {
+		source, replayed, target, written string
+		want                              bool
+	}{
+		{"t", "100|t", "f", "100|t", true},
+		{"t", "99|f", "f", "100|f", true},
+		{"t", "101|t", "f", "100|t", false},
+		{"f", "100|t", "f", "100|t", false},
+		{"t", "100|t", "t", "100|t", false},
+	} {
+		const position = "system|timeline|offset|streaming; 7|1|"
+		source := replaytest.Canned(t, "start|standby; 1|"+test.source, position+test.replayed)
+		target := replaytest.Canned(t, "start|standby; 2|"+test.target, position+test.written)
+		if got, err := offline().SameServer(t.Context(), source, target); got != test.want || err != nil {
+			t.Errorf("the servers %+v are the same: %t, %v", test, got, err)
 		}
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"seikan/engine/record"
 )
 
 // Golden collects the results of a test, and compares them with testdata/TEST.golden at its end.
@@ -17,6 +19,9 @@ type Golden struct{ text strings.Builder }
 func NewGolden(t *testing.T) *Golden {
 	g, file := new(Golden), fileOf(t, ".golden")
 	t.Cleanup(func() {
+		if _, err := os.Stat(file); os.IsNotExist(err) && g.text.Len() == 0 {
+			return
+		}
 		if updating() {
 			write(t, file, g.text.String())
 			return
@@ -94,7 +99,10 @@ func ownText(v reflect.Value) (string, bool) {
 		return x.UTC().Format(time.RFC3339Nano), true
 	case error:
 		return "error " + quote(x.Error()), true
-	case interface{ Text() string }: // a record.Type, whose String lacks the digits of a time
+	case record.Type:
+		if x.Kind.Temporal() && x.Scale > 0 {
+			return fmt.Sprintf("%s(%d)", record.Of(x.Kind).Text(), x.Scale), true
+		}
 		return x.Text(), true
 	case fmt.Stringer:
 		return x.String(), true
@@ -102,9 +110,9 @@ func ownText(v reflect.Value) (string, bool) {
 	return "", false
 }
 
-// layOut gives each part a line, unless they fit into one.
+// layOut gives each part a line, unless they are short.
 func layOut(parts []string) string {
-	if line := strings.Join(parts, " "); len(parts) == 1 || len(line) <= 200 {
+	if line := strings.Join(parts, " "); len(parts) == 1 || len(line) <= max(200, 20*len(parts)) {
 		return line
 	}
 	return strings.ReplaceAll("\n"+strings.Join(parts, "\n"), "\n", "\n  ")

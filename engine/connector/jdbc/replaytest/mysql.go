@@ -73,7 +73,7 @@ func (p *mysqlProtocol) readAnswer(in *bufio.Reader) ([]byte, string, error) {
 	}
 	tail := max(len(body)-columnTail, 0)
 	if names := splitValues(body[:tail]); len(names) == 6 && string(names[0]) == "def" {
-		return raw, joinWords("column", fmt.Appendf(nil, "%.40s", names[4]), hex.AppendEncode(nil, bytes.TrimRight(body[tail:], "\x00"))), nil
+		return raw, joinWords("column", fmt.Appendf(nil, "%.30s", names[4]), hex.AppendEncode(nil, bytes.TrimRight(body[tail:], "\x00"))), nil
 	}
 	isStatus := body[0] == ok && len(body) <= 12
 	if values := splitValues(body); values != nil && !isStatus {

@@ -262,9 +262,6 @@ func fileOf(t *testing.T, extension string) string {
 }
 
 func write(t *testing.T, file, text string) {
-	if t.Failed() {
-		return
-	}
 	must(t, os.MkdirAll(filepath.Dir(file), 0o755))
 	must(t, os.WriteFile(file, []byte(text), 0o644))
 }
