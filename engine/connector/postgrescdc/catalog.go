@@ -1,11 +1,13 @@
 package postgrescdc
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"maps"
 	"slices"
 	"strings"
 
@@ -253,7 +255,8 @@ FROM unnest($1::oid[], $2::int[]) c(type, modifier)` + postgres.BaseType("c.type
 // types looks up the keys of a map. Types that no longer exist stay nil.
 func (s *session) types(ctx context.Context, into map[typeID]*dataType) error {
 	var oids, modifiers []string
-	for id := range into {
+	inOrder := func(a, b typeID) int { return cmp.Or(cmp.Compare(a.oid, b.oid), cmp.Compare(a.modifier, b.modifier)) }
+	for _, id := range slices.SortedFunc(maps.Keys(into), inOrder) { // so that a recording of the query can be replayed
 		oids = append(oids, fmt.Sprint(id.oid))
 		modifiers = append(modifiers, fmt.Sprint(id.modifier))
 	}

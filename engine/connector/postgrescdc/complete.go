@@ -38,9 +38,9 @@ func (db *database) OmitUnchanged(tables []*record.Schema) {
 }
 
 // omit leaves the missing values out of an update, if the targets keep them. A row with a new key or with generated
-// columns needs all.
+// columns needs all. So does the insert that the server makes of an update by which a row enters a row filter.
 func (db *database) omit(e *cdc.Event, m incompleteUpdate) bool {
-	if len(m.layout.computed)+len(m.layout.fetched) > 0 {
+	if e.Kind != cdc.Update || len(m.layout.computed)+len(m.layout.fetched) > 0 {
 		return false
 	}
 	t := m.layout.definition.schema

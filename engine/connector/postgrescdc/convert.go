@@ -123,7 +123,7 @@ func splitArray(array []byte) (header []byte, elements [][]byte, err error) {
 	header = array[:len(array)-len(in.rest)]
 	for len(in.rest) > 0 && !in.short {
 		var element []byte
-		if size := int32(in.uint32()); size >= 0 {
+		if size := int32(in.uint32()); size != -1 {
 			element = in.take(int(size))
 		}
 		elements = append(elements, element)
@@ -171,19 +171,27 @@ func (s *stream) failed(cause *pgconn.PgError, from lsn) error {
 	return retry.Transient(advice.Errorf("%s; from here on the log is read as text, which is slower", advice.Value(cause.Message)))
 }
 
+// maxDimensions is the server's limit for an array.
+const maxDimensions = 6
+
+var errArray = errors.New("a malformed array")
+
 // arrayText returns the text of an array whose elements are texts in binary format, too. The server would reject the label of an enum
 // that has been renamed since.
 func arrayText(array []byte) ([]byte, error) {
 	in := input{rest: array}
 	dimensions := in.uint32()
-	in.take(8)
-	if dimensions > 6 { // flags and the type of the elements
-		return nil, errShort
+	in.take(8) // flags and the type of the elements
+	if dimensions > maxDimensions {
+		return nil, errArray
 	}
 	var out, bounds []byte
 	lengths, shifted := make([]int, dimensions), false
 	for i := range lengths {
 		length, lower := int32(in.uint32()), int32(in.uint32())
+		if length < 1 || lower+length < lower { // an empty array has no dimensions
+			return nil, errArray
+		}
 		lengths[i] = int(length)
 		shifted = shifted || lower != 1
 		bounds = fmt.Appendf(bounds, "[%d:%d]", lower, lower+length-1)
@@ -191,7 +199,11 @@ func arrayText(array []byte) ([]byte, error) {
 	if shifted {
 		out = append(bounds, '=')
 	}
-	return appendElements(out, &in, lengths), in.err()
+	out = appendElements(out, &in, lengths)
+	if in.short || len(in.rest) > 0 {
+		return nil, errArray
+	}
+	return out, nil
 }
 
 func appendElements(out []byte, in *input, lengths []int) []byte {
@@ -205,9 +217,11 @@ func appendElements(out []byte, in *input, lengths []int) []byte {
 			continue
 		}
 		size := int(int32(in.uint32()))
-		switch text := in.take(max(size, 0)); {
-		case size < 0:
+		if size == -1 {
 			out = append(out, "NULL"...)
+			continue
+		}
+		switch text := in.take(size); {
 		case size == 0 || bytes.EqualFold(text, []byte("null")) || bytes.ContainsAny(text, "\"\\{}, \t\n\r\v\f"):
 			out = append(append(append(out, '"'), arrayEscapes.Replace(string(text))...), '"')
 		default:

@@ -5,6 +5,8 @@
 // protocol into events. The log has no DDL, so watch.go derives schema changes from the catalog. reserve.go, claim.go
 // and release.go manage the replication slot.
 //
+// The scripts in testdata show what it makes of each statement, and run without a server (script_test.go).
+//
 // The package must never publish a table if that would make the application's UPDATE and DELETE statements fail
 // (identity.go), and never continue from a checkpoint whose log the slot has lost (slot.go).
 package postgrescdc

@@ -149,7 +149,8 @@ type tableFacts struct {
 func (db *database) facts(ctx context.Context, conn *sql.Conn, tables []*entry) ([]tableFacts, error) {
 	const ask = `SELECT w.n - 1, CASE WHEN c.relispartition THEN pg_partition_root(c.oid)::regclass::text ELSE '' END, c.relreplident,
   has_table_privilege(c.oid, 'SELECT'), coalesce(pg_relation_size(c.reltoastrelid) > 0, false), pg_has_role(c.relowner, 'USAGE'),
-  coalesce((SELECT string_agg(a.attname, chr(10)) FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = ANY (i.indkey)
+  coalesce((SELECT string_agg(a.attname, chr(10))
+    FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = ANY (i.indkey[0:i.indnkeyatts - 1])
     WHERE i.indrelid = c.oid AND CASE c.relreplident WHEN 'd' THEN i.indisprimary WHEN 'i' THEN i.indisreplident ELSE false END), ''),
   EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate)
 FROM unnest($1::oid[]) WITH ORDINALITY w(oid, n) JOIN pg_class c USING (oid)`

@@ -1,6 +1,7 @@
 package postgrescdc
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -88,6 +89,7 @@ func (r *receiver) handlePgoutput(in input) error {
 	case commitMessage:
 		in.take(9)
 		r.at = lsn(in.uint64())
+		in.take(8) // the time
 		r.inTransaction = false
 		if in.short {
 			return errShort
@@ -131,6 +133,9 @@ func (r *receiver) truncate(in *input) error {
 	var tables []int
 	n := in.uint32()
 	in.byte() // CASCADE, RESTART IDENTITY
+	if int(n) > len(in.rest)/4 {
+		return errShort
+	}
 	for range n {
 		k, err := r.known(in.uint32())
 		if err != nil {
@@ -219,26 +224,30 @@ func (r *receiver) placeholderEvent(kind byte, k *knownRelation, part byte) cdc.
 func (r *receiver) decode(kind byte, k *knownRelation, in *input) error {
 	e := cdc.Event{Kind: cdc.Insert, Table: k.table}
 	part := in.byte()
+	var lacks bool
 	var err error
-	if part != 'N' {
-		if e.Before, _, err = r.values(k, in); err != nil {
+	if kind != insertMessage && (part == 'K' || part == 'O') { // the old key, or the whole old row
+		if e.Before, lacks, err = r.values(k, in); err != nil {
 			return err
 		}
+		if lacks {
+			return errors.New("an old row lacks a large value")
+		}
+		if kind == deleteMessage {
+			e.Kind = cdc.Delete
+			r.add(e)
+			r.watchKey(k)
+			r.noteGenerated(k)
+			return nil
+		}
+		part = in.byte()
 	}
-	if kind == deleteMessage {
-		e.Kind = cdc.Delete
-		r.add(e)
-		r.watchKey(k)
-		r.noteGenerated(k)
-		return nil
+	if part != 'N' || kind == deleteMessage {
+		return fmt.Errorf("a message of the kind %q has a row of the unexpected kind %q", kind, part)
 	}
 	if kind == updateMessage {
 		e.Kind = cdc.Update
-		if part != 'N' {
-			in.byte()
-		}
 	}
-	var lacks bool
 	if e.After, lacks, err = r.values(k, in); err != nil {
 		return err
 	}

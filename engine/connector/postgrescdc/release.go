@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 
 	"seikan/engine/foundation/retry"
@@ -133,7 +134,8 @@ func (db *database) drop(ctx context.Context, conn *sql.Conn) error {
 	if err := db.dropLeftoverSlot(ctx, conn); err != nil {
 		return err
 	}
-	if !s.markable || db.publication.name != db.slot { // a publication with a name of its own may have other readers
+	hasOtherClaim := slices.ContainsFunc(s.others, func(line string) bool { return parseClaim(line).slot != "" })
+	if !s.markable || hasOtherClaim || db.publication.name != db.slot { // a publication with a name of its own may have other readers
 		return db.disclaim(ctx, conn, s)
 	}
 	return db.exec(ctx, conn, "DROP PUBLICATION "+quoted(db.publication.name))

@@ -35,10 +35,12 @@ func (db *database) Contains(snapshot string) (func(t *cdc.Transaction) bool, er
 		}
 	}
 	running := map[uint64]bool{}
-	for text := range strings.SplitSeq(parts[2], ",") {
-		if n, err := strconv.ParseUint(text, 10, 64); err == nil {
-			running[n] = true
+	for text := range strings.FieldsFuncSeq(parts[2], func(r rune) bool { return r == ',' }) {
+		n, err := strconv.ParseUint(text, 10, 64)
+		if err != nil {
+			return nil, wrong
 		}
+		running[n] = true
 	}
 	xmin, xmax := bounds[0], bounds[1]
 	return func(t *cdc.Transaction) bool {

@@ -70,6 +70,15 @@ func newDatabase(job plugin.Job, opts *option.Values) (*database, jdbcsource.Cap
 }
 
 func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Source, error) {
+	config, err := newConfig(ctx, job, opts)
+	if err != nil {
+		return nil, err
+	}
+	return cdc.NewSource(*config), nil
+}
+
+// newConfig chooses the tables of a job and checks that it can follow them.
+func newConfig(ctx context.Context, job plugin.Job, opts *option.Values) (*cdc.Config, error) {
 	db, o, err := newDatabase(job, opts)
 	if err != nil {
 		return nil, err
@@ -148,7 +157,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	case latest:
 		config.Start = func(ctx context.Context, _ cdc.Offset) (cdc.Offset, error) { return db.End(ctx) }
 	}
-	return cdc.NewSource(config), nil
+	return &config, nil
 }
 
 // otherDatabase returns a JDBC URL with another database.
@@ -158,8 +167,8 @@ func otherDatabase(url, database string) string {
 		parameters = "?" + parameters
 	}
 	hosts := strings.Index(url, "//")
-	if hosts < 0 {
-		return url + parameters
+	if hosts < 0 { // jdbc:postgresql:database
+		return url[:strings.LastIndexByte(url, ':')+1] + database + parameters
 	}
 	if end := strings.IndexByte(url[hosts+2:], '/'); end >= 0 {
 		url = url[:hosts+2+end]

@@ -291,6 +291,9 @@ func (r *receiver) report(table int, c *change) error {
 	if r.byOID[t.OID] == table {
 		delete(r.byOID, t.OID)
 	}
+	if former := r.relations[t.OID]; former != nil && former.table == table && c.OID != t.OID {
+		former.table = -1 // it has lost the name, even if the log does not describe it again
+	}
 	t.definition = c.definition
 	if !t.Gone {
 		r.byOID[t.OID] = table
