@@ -3,13 +3,11 @@
 package postgrescdc
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"testing"
 
 	"seikan/engine/connector/framework/cdc/cdctest"
-	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -114,16 +112,6 @@ func TestACheckWarnsOfTablesThatItAccepts(t *testing.T) {
 	if err := s.warnings("table-names = [g]"); strings.Contains(fmt.Sprint(err), "TOAST values") {
 		t.Errorf("REPLICA IDENTITY FULL would block the application, but is advised: %v", err)
 	}
-}
-
-// memoryNotes implements plugin.Notes.
-type memoryNotes map[notekey.Key]string
-
-func (n memoryNotes) Get(_ context.Context, key notekey.Key) (string, error) { return n[key], nil }
-
-func (n memoryNotes) Set(_ context.Context, key notekey.Key, text string) error {
-	n[key] = text
-	return nil
 }
 
 func TestAPublicationOfTheAdministrator(t *testing.T) {

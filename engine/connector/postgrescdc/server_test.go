@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -18,6 +19,7 @@ import (
 	"seikan/appliance/testbed/parts"
 	"seikan/engine/connector/framework/cdc/cdctest"
 	jdbcsource "seikan/engine/connector/jdbc/source"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 )
@@ -154,4 +156,21 @@ func (s *server) warnings(options string) error {
 		s.t.Fatal(err)
 	}
 	return opts.Unused()
+}
+
+// memoryNotes implements plugin.Notes.
+type memoryNotes map[notekey.Key]string
+
+func (n memoryNotes) Get(_ context.Context, key notekey.Key) (string, error) { return n[key], nil }
+
+func (n memoryNotes) Set(_ context.Context, key notekey.Key, text string) error {
+	n[key] = text
+	return nil
+}
+
+func same(t *testing.T, what string, got []string, want ...string) {
+	t.Helper()
+	if !slices.Equal(got, want) {
+		t.Errorf("%s:\n%s\nwant\n%s", what, strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
 }

@@ -8,13 +8,6 @@ import (
 	"testing"
 )
 
-func same(t *testing.T, what string, got []string, want ...string) {
-	t.Helper()
-	if !slices.Equal(got, want) {
-		t.Errorf("%s:\n%s\nwant\n%s", what, strings.Join(got, "\n"), strings.Join(want, "\n"))
-	}
-}
-
 func TestTablesAreCopiedAndFollowed(t *testing.T) {
 	everywhere(t, func(t *testing.T, s *server) {
 		s.exec("CREATE TABLE t (id int PRIMARY KEY, name text)", "INSERT INTO t VALUES (1, 'a'), (2, 'b')")

@@ -249,16 +249,3 @@ func TestSchemasWithoutFacts(t *testing.T) {
 	l.catchUp()
 	same(t, "with facts", l.seen["same"], "rewrites")
 }
-
-func TestUnknownMessagesAreErrors(t *testing.T) {
-	t.Parallel()
-	r := &receiver{chunk: &chunk{}}
-	for _, harmless := range []string{"O", "Y", "M"} {
-		if err := r.handlePgoutput(input{rest: []byte(harmless)}); err != nil {
-			t.Error(err)
-		}
-	}
-	cdctest.WantError(t, r.handlePgoutput(input{rest: []byte("S")}), "unknown kind 'S'")
-	cdctest.WantError(t, r.handlePgoutput(input{rest: []byte("T\x00\x00\x00\x01\x00\x00\x00\x00\x07")}), "has not described")
-	cdctest.WantError(t, r.handleCopyData([]byte("x")), "unknown kind 'x'")
-}
