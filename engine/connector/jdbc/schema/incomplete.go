@@ -29,24 +29,24 @@ func (s *Table) design(ctx context.Context, conn *sql.Conn, defined *Definitions
 	if s, err = defined.withKeys(s).withTypesOf(ctx, conn); err != nil {
 		return nil, err
 	}
-	g, err := s.designWith(known, defined)
-	if err != nil || g.native || !s.CreatesIndexes {
-		return g, err
-	}
-	keys, lacking, err := s.longKeys(ctx, conn, g.layout)
-	g.indexes = append(g.indexes, keys...)
-	g.leftOut = append(g.leftOut, lacking...)
-	return g, err
+	return s.designWith(ctx, conn, known, defined)
 }
 
 // designWith returns the design for a server that has some collations, and the types of the table's input.
-func (s *Table) designWith(known dialect.Collations, defined *Definitions) (*design, error) {
+func (s *Table) designWith(ctx context.Context, conn *sql.Conn, known dialect.Collations, defined *Definitions) (*design, error) {
 	s = s.withKeyTypes(defined)
 	layout, lacking, err := s.layout(known)
 	if err != nil {
 		return nil, err
 	}
-	return newDesign(s, defined, known, layout, lacking), nil
+	g := newDesign(s, defined, known, layout, lacking)
+	if g.native || !s.CreatesIndexes {
+		return g, nil
+	}
+	keys, notUnique, err := s.longKeys(ctx, conn, layout)
+	g.indexes = append(g.indexes, keys...)
+	g.leftOut = append(g.leftOut, notUnique...)
+	return g, err
 }
 
 // keyCharacters is the length that the texts of a foreign key share in MySQL if they have none. It leaves room for

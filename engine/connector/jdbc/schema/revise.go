@@ -122,7 +122,7 @@ func (c *Comparison) makeDesigns(ctx context.Context) error {
 		return err
 	}
 	for _, s := range c.Tables {
-		g, err := c.Definitions.withKeys(s).designWith(known, c.Definitions)
+		g, err := c.Definitions.withKeys(s).designWith(ctx, c.Conn, known, c.Definitions)
 		if err != nil {
 			return err
 		}
