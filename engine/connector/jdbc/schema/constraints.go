@@ -208,19 +208,19 @@ func (g *design) addAll(ctx context.Context, conn *sql.Conn, additions []additio
 			return err
 		}
 	}
-	var has map[string]bool
+	var has map[memberName]bool
 	for _, a := range additions {
 		if a.constraint != "" && done {
 			continue
 		}
 		reason, err := g.refusal(ctx, conn, g.statement(a))
-		if reason != "" && has == nil {
+		if err == nil && reason != "" && has == nil {
 			has, err = g.table.namesInTarget(ctx, conn)
 		}
 		if err != nil {
 			return err
 		}
-		if reason == "" || has[a.name] { // an earlier attempt may have added it
+		if reason == "" || has[a.memberName()] { // an earlier attempt may have added it
 			continue
 		}
 		added, err := g.addSubstitute(ctx, conn, a)
@@ -261,21 +261,29 @@ func (g *design) refusal(ctx context.Context, conn *sql.Conn, statement string) 
 	return reason, dialect.ExecAll(ctx, conn, d, "RELEASE SAVEPOINT seikan_add")
 }
 
+// memberName identifies an index or a constraint of a table. MySQL gives a foreign key and its index the same name.
+type memberName struct {
+	name  string
+	index bool
+}
+
+func (a addition) memberName() memberName { return memberName{name: a.name, index: a.index} }
+
 // namesInTarget returns the names of the table's indexes and constraints.
-func (s *Table) namesInTarget(ctx context.Context, conn *sql.Conn) (map[string]bool, error) {
+func (s *Table) namesInTarget(ctx context.Context, conn *sql.Conn) (map[memberName]bool, error) {
 	defined, err := s.Dialect.Abilities().Native.Define(ctx, conn, []record.TablePath{s.Path}, false)
 	if err != nil {
 		return nil, err
 	}
-	has, t := map[string]bool{}, defined.Tables[0]
+	has, t := map[memberName]bool{}, defined.Tables[0]
 	for _, index := range t.Indexes {
-		has[index.Name] = true
+		has[memberName{name: index.Name, index: true}] = true
 	}
 	for _, c := range t.Checks {
-		has[c.Name] = true
+		has[memberName{name: c.Name}] = true
 	}
 	for _, k := range t.ForeignKeys {
-		has[k.Name] = true
+		has[memberName{name: k.Name}] = true
 	}
 	return has, nil
 }

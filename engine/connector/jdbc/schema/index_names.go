@@ -56,7 +56,7 @@ func withName(definition string, flavor sqltext.Flavor, name, quoted string) str
 
 // withoutSubstituted returns the additions that the table does not have under a substitute name, and notes the others.
 func (g *design) withoutSubstituted(ctx context.Context, conn *sql.Conn, additions []addition) ([]addition, error) {
-	var has map[string]bool
+	var has map[memberName]bool
 	var out []addition
 	for _, a := range additions {
 		other, possible := g.substitute(a)
@@ -66,7 +66,7 @@ func (g *design) withoutSubstituted(ctx context.Context, conn *sql.Conn, additio
 				return nil, err
 			}
 		}
-		if possible && has[other.name] && !has[a.name] {
+		if possible && has[other.memberName()] && !has[a.memberName()] {
 			g.noteSubstitute(a, other)
 			continue
 		}
