@@ -56,6 +56,9 @@ func (s *Table) Alterations(table *record.Schema, change record.ColumnChange, kn
 	if old := table.Columns[is].Collation; !key && old != "" && old == known.Similar(change.Column.Collation) {
 		c.Collation = old
 	}
+	if joinsKey := key && !unique; joinsKey && c.Source == "" && change.Column.Collation == "" {
+		c.Collation = known.Choose(change.Column, true) // the table's default would merge keys that differ in case
+	}
 	more, err := s.modification(table.Columns[is], c, key)
 	return append(out, more...), err
 }
@@ -210,6 +213,10 @@ func (s *Table) hasType(stored, c record.Column, typ string, key bool) bool {
 	}
 	if stored.Source == "longtext" && stored.Collation == "utf8mb4_bin" { // MariaDB's catalog shows JSON like this, and only a new definition removes its check
 		return false
+	}
+	isUnbounded := strings.HasSuffix(stored.Source, "text") || strings.HasSuffix(stored.Source, "blob")
+	if key && isUnbounded && c.Source == "" && s.Dialect.Traits().DDL.BoundedKeys { // declaring it as a key would hide that it has no length
+		return strings.EqualFold(stored.Source, typ)
 	}
 	declares := func(c record.Column) bool {
 		own, err := s.declared(c, key)
