@@ -74,8 +74,8 @@ func TestALoadWithWarningsIsRepeatedAsInserts(t *testing.T) {
 }
 
 func TestALoadTakesEveryPlainType(t *testing.T) {
-	s,
-		_ := replay(t, "mariadb", "CREATE TABLE t (a bool, b smallint, c bigint, d decimal(3,1), e double, f date, g time, h datetime, i timestamp, j text); BEGIN")
+	s, _ := replay(t, "mariadb",
+		"CREATE TABLE t (a bool, b smallint, c bigint, d decimal(3,1), e double, f date, g time, h datetime, i timestamp, j text); BEGIN")
 	target := s.Target("t")
 	const moment = "1767323045000000"
 	rows := replaytest.Pieces(t, target.Input, "true", "2", "3", `"4.5"`, "6.5", `"2026-01-02"`, `"03:04:05"`, moment, moment, `"it's"`)
