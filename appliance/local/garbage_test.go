@@ -17,7 +17,7 @@ func TestRoomForGarbageShrinksOnlyWhileCollectingIsCheap(t *testing.T) {
 		live, scanned, perInterval uint64 // MiB
 		want                       int
 	}{{40, 4, 1, 100}, {100, 4, 1, 15}, {100, 4, 30, 30}, {100, 40, 1, 50}} {
-		if got := cheapPercent(smallStreamingHeap, c.live<<20, c.scanned<<20, c.perInterval<<20); got != c.want {
+		if got := cheapPercent(streamingPacing.smallHeap, c.live<<20, c.scanned<<20, c.perInterval<<20); got != c.want {
 			t.Errorf("%+v: GOGC is %d", c, got)
 		}
 	}

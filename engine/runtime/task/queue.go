@@ -48,7 +48,13 @@ const leastDepth = 3 * plugin.BatchBytes
 
 // fitTo sizes the queue for a writer that collects held bytes before it writes them. A reader that fills the queue is the faster
 // side, so it supplies the second half of those bytes without much delay, and a longer queue would only take memory.
-func (q *queue) fitTo(held int64) { q.depth.Store(max(q.depth.Load(), held/2, leastDepth)) }
+// A writer that holds less than leastDepth keeps the whole queue, which evens out its pauses.
+func (q *queue) fitTo(held int64) {
+	if held < leastDepth {
+		return
+	}
+	q.depth.Store(max(q.depth.Load(), held/2, leastDepth))
+}
 
 // isDeep reports whether the queue has enough to keep the writer busy.
 func (q *queue) isDeep() bool {
