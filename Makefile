@@ -208,6 +208,11 @@ packages: $(if $(SIGNING_KEY)$(REPOSITORY),signing-key) deb rpm tarball ## deb, 
 signing-key:
 	@$(SIGN) check
 
+# Only the release check tests the profile-guided build.
+ifndef SEIKAN_RELEASE_CHECK
+packages-ready packages-test: export PGO = off
+endif
+
 packages-ready: ## make ahead of time what packages-test links, calls and boots
 	@$(DISTDO) tools
 	@command -v gpg >/dev/null && command -v apt-ftparchive >/dev/null || { apt-get update -qq && apt-get install -y -qq gnupg apt-utils; }

@@ -10,7 +10,8 @@
 #
 # VERSION, COMMIT, MAINTAINER and DIST come from the environment. The default maintainer
 # has an address that looks like one, as dpkg and lintian ask, and that can never be anybody's: RFC 2606
-# reserves .invalid. Who hands packages out sets MAINTAINER="Name <address>". Tests set GZIP_LEVEL=1 to save time.
+# reserves .invalid. Who hands packages out sets MAINTAINER="Name <address>". Tests set GZIP_LEVEL=1 to save time,
+# and PGO=off, because a profile-guided build compiles every package again.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 umask 022
@@ -38,7 +39,7 @@ go_for_arch() { # command argument...
   fi
   # Everything that differs from machine to machine or day to day is left out. sqlite's load_extension
   # needs dlopen, which a static program does not have.
-  GOGC=${GOGC:-400} CC=$cc CGO_ENABLED=1 GOOS=linux GOARCH=$arch go "$@"
+  GOGC=${GOGC:-400} CC=$cc CGO_ENABLED=1 GOOS=linux GOARCH=$arch go "$1" -pgo="${PGO:-packaging/default.pgo}" "${@:2}"
 }
 
 static() {
