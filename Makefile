@@ -125,7 +125,7 @@ bench: build ## the figures beside the peers, into build/bench (BENCHFLAGS=-help
 
 generate: build ## reference pages, the OpenAPI document and the console's types
 	bin/seikan docs web/docs/reference
-	go test -tags $(TAGS) ./web/docs -run UpToDate -update
+	go test -tags $(TAGS) ./web/manual -run UpToDate -update
 	mkdir -p build
 	go run -tags $(TAGS) ./web/api/openapi >build/openapi.json && mv build/openapi.json web/api/openapi.json
 	[ ! -d web/console/node_modules ] || npm --prefix web/console run generate

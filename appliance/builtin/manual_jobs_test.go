@@ -8,7 +8,7 @@ import (
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
-	"seikan/web/docs"
+	"seikan/web/manual"
 )
 
 // checkOffline makes the checks of seikan check that need no connection.
@@ -30,7 +30,7 @@ func TestTheManualHasValidJobFiles(t *testing.T) {
 	variable := regexp.MustCompile(` -i '?(\w+)=([\w./:-]+)`)
 	secret := regexp.MustCompile(`\$\{(?:env|file|secret):[^}]+\}`)
 	checked := 0
-	for _, page := range docs.Pages() {
+	for _, page := range manual.Pages() {
 		variables := map[string]string{} // as the commands of the page give them
 		for _, m := range variable.FindAllStringSubmatch(page.Text, -1) {
 			variables[m[1]] = m[2]

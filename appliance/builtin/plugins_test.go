@@ -104,7 +104,7 @@ func TestReferencePagesAreUpToDate(t *testing.T) {
 	kept := filepath.Join("..", "..", "web", "docs", "reference")
 	seikan(t, "docs", fresh)
 	want, got := pages(t, fresh), pages(t, kept)
-	delete(got, "sql-samples.md") // generated and checked by the tests in web/docs
+	delete(got, "sql-samples.md") // generated and checked by the tests in web/manual
 	for name, text := range want {
 		if got[name] != text {
 			t.Errorf("web/docs/reference/%s is out of date: make generate", name)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"seikan/web/docs"
+	"seikan/web/manual"
 )
 
 const (
@@ -39,20 +39,20 @@ func addHelp(root *cobra.Command, t *terminal) {
 // printManual prints the page or section with an address, or else the best answer to a question.
 func printManual(t *terminal, question string) error {
 	width := min(cmp.Or(t.out.width(), manualWidth), manualWidth)
-	if page, anchor, ok := docs.Resolve(question); ok {
+	if page, anchor, ok := manual.Resolve(question); ok {
 		fmt.Fprint(t.out, page.Plain(anchor, width))
 		return nil
 	}
-	found := docs.Search(question, manualHits)
+	found := manual.Search(question, manualHits)
 	if len(found) == 0 {
 		fmt.Fprintf(t.out, "The manual has nothing about %q. seikan --help lists the commands, and these are the pages:\n", question)
-		for _, p := range docs.Pages() {
-			fmt.Fprintf(t.out, "  %-48s %s\n", docs.Command(p.Name, ""), p.Title)
+		for _, p := range manual.Pages() {
+			fmt.Fprintf(t.out, "  %-48s %s\n", manual.Command(p.Name, ""), p.Title)
 		}
 		return nil
 	}
 	best := found[0]
-	fmt.Fprintf(t.out, "%s\nFrom the page %q: %s\n", best.Plain(width), best.Page.Title, docs.Command(best.Page.Name, ""))
+	fmt.Fprintf(t.out, "%s\nFrom the page %q: %s\n", best.Plain(width), best.Page.Title, manual.Command(best.Page.Name, ""))
 	if len(found) > 1 {
 		fmt.Fprintln(t.out, "\nSee also:")
 	}
@@ -62,7 +62,7 @@ func printManual(t *terminal, question string) error {
 			title += ": " + m.Section.Title
 			anchor = m.Section.Anchor
 		}
-		fmt.Fprintf(t.out, "  %s\n      %s\n", title, docs.Command(m.Page.Name, anchor))
+		fmt.Fprintf(t.out, "  %s\n      %s\n", title, manual.Command(m.Page.Name, anchor))
 	}
 	return nil
 }

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"path"
 
-	"seikan/web/docs"
+	"seikan/web/manual"
 )
 
 // The operations of the manual.
@@ -46,7 +46,7 @@ type ManualText struct {
 // manual implements ListManual.
 func (a *API) manual(c *Call) error {
 	out := []ManualPage{}
-	for _, p := range docs.Pages() {
+	for _, p := range manual.Pages() {
 		page := ManualPage{Page: p.Name, Title: p.Title, Question: p.Question, Group: p.Group, Above: p.Above, Sections: []ManualSection{}}
 		for _, s := range p.Sections {
 			if s.Level == 2 || s.Level == 3 {
@@ -60,16 +60,16 @@ func (a *API) manual(c *Call) error {
 
 // manualPage implements GetManual.
 func (a *API) manualPage(c *Call) error {
-	p, _, ok := docs.Resolve(c.Param("page"))
+	p, _, ok := manual.Resolve(c.Param("page"))
 	if !ok {
 		return &Problem{Status: http.StatusNotFound, Detail: "The manual has no such page. GET /api/v1/manual lists all of them."}
 	}
-	return c.unchanging(ManualText{Page: p.Name, Title: p.Title, Text: p.Text, Moved: docs.Moved(c.Param("page"))})
+	return c.unchanging(ManualText{Page: p.Name, Title: p.Title, Text: p.Text, Moved: manual.Moved(c.Param("page"))})
 }
 
 // manualPicture implements GetPicture.
 func (a *API) manualPicture(c *Call) error {
-	data, ok := docs.Picture(c.Param("picture"))
+	data, ok := manual.Picture(c.Param("picture"))
 	if !ok {
 		return &Problem{Status: http.StatusNotFound, Detail: "The manual has no such picture."}
 	}

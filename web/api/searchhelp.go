@@ -7,7 +7,7 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/web/docs"
+	"seikan/web/manual"
 )
 
 // foundInManual is how many sections a search of the manual alone returns.
@@ -16,7 +16,7 @@ const foundInManual = 30
 // searchManual finds sections of the manual.
 func searchManual(q string, limit int) []Found {
 	out := []Found{}
-	for _, m := range docs.Search(q, limit) {
+	for _, m := range manual.Search(q, limit) {
 		f := Found{Kind: "manual", ID: m.Page.Name, Title: m.Page.Title, Text: m.Line}
 		if m.Section.Level > 1 {
 			f.ID = f.ID + "#" + m.Section.Anchor

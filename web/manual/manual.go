@@ -1,9 +1,8 @@
-// Package docs is the manual. Its pages are Markdown files; the program holds those for its users, so that the web console
-// and seikan help show and search them without a network.
-package docs
+// Package manual reads the pages of web/docs, so that the web console and seikan help show and search them without a network.
+// Start with Pages and Search.
+package manual
 
 import (
-	"embed"
 	"io/fs"
 	"path"
 	"slices"
@@ -12,12 +11,8 @@ import (
 	"sync"
 
 	"seikan/engine/foundation/lazyregexp"
+	"seikan/web/docs"
 )
-
-// The reference pages of plugins are not here: the console makes them from the same descriptions.
-//
-//go:embed *.md */*.md images
-var files embed.FS
 
 // PicturePrefix is the address of the manual's pictures, before their names.
 const PicturePrefix = "/api/v1/manual/pictures/"
@@ -83,7 +78,7 @@ func Find(name string) (Page, bool) {
 
 // Picture returns a picture by its name, such as overview.webp.
 func Picture(name string) ([]byte, bool) {
-	data, err := fs.ReadFile(files, path.Join("images", path.Base(name)))
+	data, err := fs.ReadFile(docs.Files, path.Join("images", path.Base(name)))
 	return data, err == nil
 }
 
@@ -122,7 +117,7 @@ func (p listedPage) page() Page {
 
 // read returns the text of a file, and "" for one that the program doesn't hold.
 func read(file string) string {
-	text, err := fs.ReadFile(files, file)
+	text, err := fs.ReadFile(docs.Files, file)
 	if err != nil {
 		return ""
 	}

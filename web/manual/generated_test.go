@@ -1,4 +1,4 @@
-package docs
+package manual
 
 import (
 	"flag"
@@ -14,12 +14,13 @@ var update = flag.Bool("update", false, "rewrite llms.txt and the sample queries
 // checkGenerated compares a generated file with its expected text, or rewrites the file with -update.
 func checkGenerated(t *testing.T, file, want string) {
 	t.Helper()
+	name := path.Join("../docs", file)
 	if *update {
-		if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
+		if err := os.WriteFile(name, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if got, err := os.ReadFile(file); err != nil || string(got) != want {
+	if got, err := os.ReadFile(name); err != nil || string(got) != want {
 		t.Errorf("web/docs/%s is missing or out of date: run make generate", file)
 	}
 }

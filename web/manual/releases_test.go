@@ -1,4 +1,4 @@
-package docs
+package manual
 
 import (
 	"io/fs"
@@ -18,7 +18,7 @@ func repositoryFile(t *testing.T, name string) string {
 
 func TestReleasedAddressesArrive(t *testing.T) {
 	t.Parallel()
-	addresses := strings.Fields(repositoryFile(t, "web/docs/testdata/released-addresses.txt"))
+	addresses := strings.Fields(repositoryFile(t, "web/manual/testdata/released-addresses.txt"))
 	if len(addresses) < 500 {
 		t.Fatalf("only %d addresses", len(addresses))
 	}
