@@ -21,7 +21,7 @@ STAGES := race databases cdc kafka files connectors models releases sqlclients p
 DESCRIBE := awk -F ':.*\#\# ' '{printf "  make %-16s %s\n", $$1, $$2}'
 
 .DEFAULT_GOAL := help
-.PHONY: help build home run test stages $(STAGES:=-test) check lint go-lint comments fuzz release-check vulncheck soak bench generate parts parts-install parts-stop console console-check console-lint browser-ready quick-start-images console-bench clean
+.PHONY: help build home run test stages $(STAGES:=-test) check lint format go-lint comments fuzz release-check vulncheck soak bench generate parts parts-install parts-stop console console-check console-lint browser-ready quick-start-images console-bench clean
 
 build: ## build bin/seikan, stamped with version and commit, with SeaTunnel's names for it beside it
 	GOGC=400 go build -ldflags '$(LDFLAGS)' -o bin/seikan ./appliance
@@ -74,11 +74,15 @@ parts-stop: ## end what make parts started
 check: lint ## make lint and the quick tests: what every commit must pass
 	@$(STAGE) unit -short
 
-lint: ## gofmt, go mod tidy, go vet, staticcheck, a type check for macOS; of the web console: tsc, eslint, unit tests
+lint: ## gofmt, go mod tidy, go vet, staticcheck, a type check for macOS; of the web console: tsc, Prettier, eslint, unit tests
 	@command -v node >/dev/null && console=console-lint || echo "Node is not installed: the web console is not checked"; \
 	$(MAKE) --no-print-directory -j2 go-lint $$console
 	@[ "$$(web/console/sources.sh)" = "$$(cat web/console/dist/sources.sha256 2>/dev/null)" ] || \
 	  echo "warning: web/console/dist is not built from the current sources (make console)" >&2
+
+format: web/console/node_modules/.package-lock.json ## gofmt, and Prettier for new and changed TypeScript
+	@gofmt -l -w $$(git ls-files -co --exclude-standard '*.go')
+	$(CONSOLE) format
 
 # The compiler and the analyzers spend much of their time collecting garbage.
 go-lint: export GOGC = 400

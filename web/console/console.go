@@ -67,16 +67,14 @@ func exists(files fs.FS, name string) bool {
 	return err == nil && !f.IsDir() && name != "index.html"
 }
 
-// sendCompressed sends a file that exists only as .br and .gz.
+// sendCompressed sends a file that exists only as .gz.
 func sendCompressed(w http.ResponseWriter, r *http.Request, files fs.FS, name string) {
 	h := w.Header()
 	h.Set("Vary", "Accept-Encoding")
-	for _, c := range [...]struct{ encoding, ending string }{{"br", ".br"}, {"gzip", ".gz"}} {
-		if accepts(r, c.encoding) && exists(files, name+c.ending) {
-			h.Set("Content-Encoding", c.encoding)
-			http.ServeFileFS(w, r, files, name+c.ending)
-			return
-		}
+	if accepts(r, "gzip") {
+		h.Set("Content-Encoding", "gzip")
+		http.ServeFileFS(w, r, files, name+".gz")
+		return
 	}
 	f, err := files.Open(name + ".gz")
 	if err != nil {

@@ -23,21 +23,19 @@ func compressed(text string) []byte {
 
 func TestFiles(t *testing.T) {
 	h := handler(fstest.MapFS{
-		"index.html":          {Data: []byte("page")},
-		"logo.svg":            {Data: []byte("<svg/>")},
-		"assets/app-1.js.gz":  {Data: compressed("script")},
-		"assets/app-1.js.br":  {Data: []byte("brotli")},
-		"assets/style-1.css":  {Data: []byte("style")},
-		"assets/only-1.js.gz": {Data: compressed("only gzip")},
+		"index.html":         {Data: []byte("page")},
+		"logo.svg":           {Data: []byte("<svg/>")},
+		"assets/app-1.js.gz": {Data: compressed("script")},
+		"assets/style-1.css": {Data: []byte("style")},
 	})
 	for _, c := range []struct{ path, accept, status, body, encoding, kind, cache string }{
 		{"/console/", "", "200", "page", "", "text/html", "no-cache"},
 		{"/console/jobs/118", "br", "200", "page", "", "text/html", "no-cache"},
 		{"/console/logo.svg", "", "200", "<svg/>", "", "image/svg+xml", "no-cache"},
 		{"/console/assets/style-1.css", "gzip", "200", "style", "", "text/css", "immutable"},
-		{"/console/assets/app-1.js", "gzip, deflate, br", "200", "brotli", "br", "text/javascript", "immutable"},
+		{"/console/assets/app-1.js", "gzip, deflate, br", "200", string(compressed("script")), "gzip", "text/javascript", "immutable"},
 		{"/console/assets/app-1.js", "gzip, br;q=0", "200", string(compressed("script")), "gzip", "text/javascript", "immutable"},
-		{"/console/assets/only-1.js", "br, gzip", "200", string(compressed("only gzip")), "gzip", "text/javascript", "immutable"},
+		{"/console/assets/app-1.js", "br, gzip;q=0", "200", "script", "", "text/javascript", "immutable"},
 		{"/console/assets/app-1.js", "", "200", "script", "", "text/javascript", "immutable"},
 		{"/console/assets/app-0.js", "br", "404", "404 page not found\n", "", "text/plain", "no-cache"},
 	} {
@@ -71,7 +69,7 @@ func TestEmbeddedFilesAreThoseOfTheBuild(t *testing.T) {
 		}
 	}
 	_ = fs.WalkDir(dist, "dist", func(name string, d fs.DirEntry, err error) error {
-		plain := strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(name, "dist/"), ".gz"), ".br")
+		plain := strings.TrimSuffix(strings.TrimPrefix(name, "dist/"), ".gz")
 		if err == nil && !d.IsDir() && !listed[plain] {
 			t.Errorf("%s is not part of the build", name)
 		}

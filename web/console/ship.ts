@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { brotliCompressSync, constants, gzipSync } from 'node:zlib'
+import { gzipSync } from 'node:zlib'
 
 import type { Plugin, Rollup } from 'vite'
 
@@ -54,7 +54,6 @@ export function ship(): Plugin {
           const data = readFileSync(file)
           if (data.length > 1500 && !file.endsWith('index.html')) {
             writeFileSync(`${file}.gz`, gzip(data))
-            writeFileSync(`${file}.br`, brotliCompressSync(data, { params: { [constants.BROTLI_PARAM_SIZE_HINT]: data.length } }))
             rmSync(file)
           }
           return `${createHash('sha256').update(data).digest('hex')}  ${file.slice(dist.length + 1)}\n`
