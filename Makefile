@@ -3,17 +3,14 @@ SHELL := /bin/bash
 VERSION ?= 0.5.0
 COMMIT  := $(shell git rev-parse --short=12 HEAD 2>/dev/null || echo unknown)
 LDFLAGS := -s -w -X seikan/appliance/cli.Version=$(VERSION) -X seikan/appliance/cli.Commit=$(COMMIT)
-TAGS    := osusergo,netgo,sqlite_omit_load_extension
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 OUT     ?= build/airports
 FUZZTIME ?= 30s
 
-# All builds and tests compile with the same flags, also those of packaging/build.sh and appliance/testbed: what one
-# of them has compiled, the others find in Go's cache. make lint runs go vet, so tests don't.
-SHARED_GOFLAGS := $(shell grep -e '^.\?-' packaging/goflags)
-export GOFLAGS := $(strip $(filter-out $(SHARED_GOFLAGS),$(GOFLAGS)) $(SHARED_GOFLAGS))
-# SQLite's C code is optimized for size, as its authors recommend, which takes little more than half the time of -O2 -g.
-export CGO_CFLAGS := -Os
+# No target adds compiler flags to those of the environment, so make, a plain go test and an editor share Go's cache.
+# Only .ci/run and the packages use packaging/goflags. A -tags flag replaces that of GOFLAGS, and so must repeat TAGS.
+TAGS := $(patsubst -tags=%,%,$(lastword $(filter -tags=%,$(GOFLAGS))))
+PACKAGE_TAGS := $(shell sed -n 's/^-tags=//p' packaging/goflags)
 # appliance/testbed/stage/stages.go has the packages, servers and flags of each stage. TESTFLAGS are more flags for go test.
 STAGE := go run ./appliance/testbed/stage
 # What make test leaves out: make NAME-test runs one, .ci/run all.
@@ -91,11 +88,11 @@ go-lint:
 	@bad=$$(gofmt -l $$(git ls-files -co --exclude-standard '*.go')); [ -z "$$bad" ] || { echo "not gofmt-ed:"; echo "$$bad"; exit 1; }
 	@go mod tidy -diff || { echo "go.mod is not tidy: run go mod tidy"; exit 1; }
 	go vet -tags $(TAGS),$$($(STAGE) -tags) ./...
-	go run ./appliance/testbed/typecheck -tags $(TAGS) ./appliance
+	go run ./appliance/testbed/typecheck -tags $(PACKAGE_TAGS) ./appliance
 	go run $(STATICCHECK) -tags $(TAGS),$$($(STAGE) -tags) ./...
 
 comments: ## list exported names without a doc comment
-	@go test -tags $(TAGS) -count=1 -run ExportedNames ./appliance/testbed/conventions | sed -n 's/^ *comments_test.go:[0-9]*: //p' | sort -V
+	@go test -count=1 -run ExportedNames ./appliance/testbed/conventions | sed -n 's/^ *comments_test.go:[0-9]*: //p' | sort -V
 
 # One program for all fuzz targets of a package. Mutations are guided by the coverage of Seikan's own packages:
 # go test -fuzz would compile every dependency once more for it, which takes 8 minutes of CPU time. Inputs are not minimized,
@@ -103,7 +100,7 @@ comments: ## list exported names without a doc comment
 fuzz: ## every fuzz target with new inputs, for FUZZTIME each (a count or a time); make test runs the stored ones
 	@set -e; mkdir -p build/fuzz; found=$$(go env GOCACHE)/fuzz/seikan; \
 	for p in $$(git ls-files -co --exclude-standard '*_test.go' | xargs grep -l '^func Fuzz' | xargs -n1 dirname | sort -u); do \
-	  go test -c -vet=off -tags $(TAGS) '-gcflags=seikan/...=-dwarf=false -d=libfuzzer' -o build/fuzz/test ./$$p; \
+	  go test -c -vet=off '-gcflags=seikan/...=-dwarf=false -d=libfuzzer' -o build/fuzz/test ./$$p; \
 	  for f in $$(grep -ho '^func Fuzz[A-Za-z0-9_]*' $$p/*_test.go | cut -c6-); do \
 	    echo "$$p $$f"; \
 	    (cd $$p && $(CURDIR)/build/fuzz/test -test.run '^$$' -test.fuzz "^$$f$$" -test.fuzztime $(FUZZTIME) -test.fuzzminimizetime 0x -test.fuzzcachedir $$found/$$p) || \
@@ -113,25 +110,25 @@ release-check: ## .ci/run with the variations: arm64, reproducible packages, old
 	@status=0; SEIKAN_RELEASE_CHECK=1 .ci/run || status=1; $(MAKE) --no-print-directory vulncheck && exit $$status
 
 vulncheck: ## known vulnerabilities that the program can reach, if the database VULN_DB (default vuln.go.dev) answers
-	@packaging/vulncheck.sh -tags $(TAGS) ./appliance
+	@packaging/vulncheck.sh -tags $(PACKAGE_TAGS) ./appliance
 
 soak: ## all stages with the variations, new seeds and large counts, then make fuzz (hours)
 	SEIKAN_SOAK=1 $(MAKE) --keep-going test $(STAGES:=-test) fuzz TESTFLAGS=-count=1
 
 bench: build ## the figures beside the peers, into build/bench (BENCHFLAGS=-help), then a cluster's (root)
-	go run -tags $(TAGS) ./appliance/testbed/bench $(BENCHFLAGS)
+	go run ./appliance/testbed/bench $(BENCHFLAGS)
 	go test -tags $(TAGS),faults -run '^$$' -bench . -benchtime 3x -timeout 60m ./appliance/testbed/faults
 	SEIKAN_BIN=$(CURDIR)/bin/seikan go test -tags $(TAGS),processes -run '^$$' -bench . -benchtime 1x -v -timeout 90m ./appliance/testbed/growth
 	go test -tags $(TAGS),cdc -run '^$$' -bench 'Balance|Crowd' -benchtime 1x -timeout 60m ./appliance/testbed/endtoend
 	go test -tags $(TAGS),cdc -run '^$$' -bench SaveAChange -benchtime 3x ./appliance/testbed/resync
-	go test -tags $(TAGS) -run '^$$' -bench RestartWithLongHistory -benchtime 3x ./appliance/node
-	go test -tags $(TAGS) -run '^$$' -bench 'Questions|KeepHistory' -benchtime 5x ./db/views/viewstest ./appliance/history
+	go test -run '^$$' -bench RestartWithLongHistory -benchtime 3x ./appliance/node
+	go test -run '^$$' -bench 'Questions|KeepHistory' -benchtime 5x ./db/views/viewstest ./appliance/history
 
 generate: build ## reference pages, the OpenAPI document and the console's types
 	bin/seikan docs web/docs/reference
-	go test -tags $(TAGS) ./web/manual -run UpToDate -update
+	go test ./web/manual -run UpToDate -update
 	mkdir -p build
-	go run -tags $(TAGS) ./web/api/openapi >build/openapi.json && mv build/openapi.json web/api/openapi.json
+	go run ./web/api/openapi >build/openapi.json && mv build/openapi.json web/api/openapi.json
 	[ ! -d web/console/node_modules ] || npm --prefix web/console run generate
 
 # ---- the web console. make build embeds what is in web/console/dist and needs no Node.

@@ -1,3 +1,6 @@
+// Every build resolves names as the static program of the packages does.
+//go:debug netdns=go
+
 // Command seikan moves data between systems. It also answers to the names seatunnel.sh,
 // seatunnel-cluster.sh and seatunnel-connector.sh, with their flags: the scripts of
 // packaging/home/bin call it by them.

@@ -17,7 +17,7 @@ cd "$(dirname "$0")/.."
 umask 022
 what=$1 arch=${2:-}
 dist=${DIST:-build/dist}
-# The Makefile's flags, and none of the caller's: they would change the bytes.
+# The caller's flags would change the bytes. SQLite's C code is optimized for size, as its authors recommend.
 GOFLAGS="-buildvcs=false $(grep '^.\?-' packaging/goflags | paste -s -d ' ')"
 export GOFLAGS CGO_CFLAGS=-Os
 nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.2
