@@ -14,11 +14,11 @@ PACKAGE_TAGS := $(shell sed -n 's/^-tags=//p' packaging/goflags)
 # appliance/testbed/stage/stages.go has the packages, servers and flags of each stage. TESTFLAGS are more flags for go test.
 STAGE := go run ./appliance/testbed/stage
 # What make test leaves out: make NAME-test runs one, .ci/run all.
-STAGES := race databases cdc kafka files connectors models releases sqlclients processes faults lifecycle browser packages
+STAGES := program race databases cdc kafka files connectors models releases sqlclients processes faults lifecycle browser packages
 DESCRIBE := awk -F ':.*\#\# ' '{printf "  make %-16s %s\n", $$1, $$2}'
 
 .DEFAULT_GOAL := help
-.PHONY: help build home run test stages $(STAGES:=-test) check lint format go-lint comments fuzz release-check vulncheck soak bench generate parts parts-install parts-stop console console-check console-lint browser-ready quick-start-images console-bench clean
+.PHONY: help build home run test stages $(STAGES:=-test) check cover lint format go-lint comments fuzz release-check vulncheck soak bench generate parts parts-install parts-stop console console-check console-lint browser-ready quick-start-images console-bench clean
 
 build: ## build bin/seikan, stamped with version and commit, with SeaTunnel's names for it beside it
 	GOGC=400 go build -ldflags '$(LDFLAGS)' -o bin/seikan ./appliance
@@ -35,7 +35,7 @@ run: build ## move real data: airports.csv into Parquet files and an SQLite data
 	  -i data=packaging/home/examples/data -i out=$(OUT) && \
 	echo && echo "The result is in $(OUT):" && find $(OUT) -type f ! -name '*-wal' ! -name '*-shm' | sort | sed 's/^/  /'
 
-test: ## tests that need only Go (about 8 minutes); lists the other ones at its end
+test: ## the unit tests, which need only Go; lists the other tests at its end
 	@$(STAGE) unit $(TESTFLAGS)
 	@printf '\nAll passed. These tests have targets of their own; most need root on Debian 12:\n'
 	@grep -hE '^[a-z]+-test:.*## ' $(MAKEFILE_LIST) | $(DESCRIBE)
@@ -43,6 +43,7 @@ test: ## tests that need only Go (about 8 minutes); lists the other ones at its 
 stages:
 	@echo $(STAGES)
 
+program-test: ## commands, nodes and all plugins together; needs only Go
 race-test: ## the engine's concurrent packages with the race detector
 databases-test: ## Jdbc, copy and verify on PostgreSQL, MySQL and MariaDB
 cdc-test: ## change data capture from them
@@ -69,7 +70,10 @@ parts-stop: ## end what make parts started
 	@appliance/testbed/parts/all.sh stop
 
 check: lint ## make lint and the quick tests: what every commit must pass
-	@$(STAGE) unit -short
+	@$(STAGE) unit program -short
+
+cover: ## statement coverage by package, into build/cover; COVER="unit cdc ./engine/..." chooses stages and packages
+	@$(STAGE) -cover $(COVER) $(TESTFLAGS)
 
 lint: ## gofmt, go mod tidy, go vet, staticcheck, a type check for macOS; of the web console: tsc, Prettier, eslint, unit tests
 	@command -v node >/dev/null && console=console-lint || echo "Node is not installed: the web console is not checked"; \
