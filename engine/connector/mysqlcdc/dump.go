@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"os"
 	"strings"
@@ -18,6 +19,7 @@ import (
 
 	jdbcmysql "seikan/engine/connector/jdbc/mysql"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/retry"
 )
 
 const (
@@ -100,6 +102,11 @@ func (db *database) dial(ctx context.Context) (*client.Conn, error) {
 
 // start asks for the log from a place on, as the replica with an ID.
 func (db *database) start(ctx context.Context, from offset, choose idChooser) (*dump, error) {
+	set := resumePoint(from.gtids, db.mariadb)
+	if set == nil && from.pos > math.MaxUint32 { // the request has 32 bits for the position
+		return nil, retry.Permanent(fmt.Errorf("without GTIDs, the server cannot send its binary log from %s, which is more than 4 GiB into the file; "+
+			"start the job again with a new snapshot, and turn on GTIDs to prevent this", from.place()))
+	}
 	conn, err := db.dial(ctx)
 	if err != nil {
 		return nil, err
@@ -108,7 +115,6 @@ func (db *database) start(ctx context.Context, from offset, choose idChooser) (*
 	// The server closes the connection of a client that has no ID of its own when another one without it comes.
 	settings := []string{fmt.Sprintf("SET @master_heartbeat_period = %d, @source_heartbeat_period = %d, @master_binlog_checksum = 'NONE', @source_binlog_checksum = 'NONE'", period, period),
 		"SET @slave_uuid = UUID(), @replica_uuid = UUID(), net_write_timeout = 86400"} // each on its own: one SET does not see its earlier assignments
-	set := resumePoint(from.gtids, db.mariadb)
 	if db.mariadb {
 		settings = append(settings, "SET @mariadb_slave_capability = 4")
 		if set != nil {
