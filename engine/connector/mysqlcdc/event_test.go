@@ -174,3 +174,13 @@ func TestAJobIsWarnedOnceAfterHalfOfTheRetention(t *testing.T) {
 		equal(t, fmt.Sprint("warnings at ", behind), strings.Count(out.String(), "far behind"), min(i, 1))
 	}
 }
+
+func TestRowsAfterARollbackToASavepointCanStillBeUndone(t *testing.T) {
+	l := offline(t, false).logOf(twoTables(t), queryPacket("XA START 'x'"), queryPacket("SAVEPOINT a"),
+		mapPacket("u", oneInt), insertPacket(1, ""), queryPacket("ROLLBACK TO a"), mapPacket("u", oneInt), insertPacket(1, ""))
+	_, err := drain(l)
+	check(t, err)
+	if got := l.undoable.written; len(got) != 1 {
+		t.Errorf("an XA ROLLBACK would undo the tables %v, want the one that was written again", got)
+	}
+}

@@ -234,3 +234,18 @@ func TestAnotherDatabaseKeepsHostsAndParameters(t *testing.T) {
 		equal(t, "the URL for "+url, otherDatabase("jdbc:postgresql:"+url, "new"), "jdbc:postgresql:"+want)
 	}
 }
+
+func TestConvertingAKeyRemovesRowsUnderAnyName(t *testing.T) {
+	for after, want := range map[string]bool{"a' b": true, "x' b": true, "x b": false, "a b'": false, "b a'": false} {
+		d := definitionFrom("a b")
+		d.schema.PrimaryKey = &record.PrimaryKey{Columns: []string{"a"}}
+		e := attributesOf(after)
+		var c change
+		for i := range e.Attributes {
+			d.kept(&c, i, &e.Attributes[i], e)
+		}
+		if got := c.effect&cdc.Removes != 0; got != want {
+			t.Errorf("changing the columns a b to %s removes rows: %t, want %t", after, got, want)
+		}
+	}
+}

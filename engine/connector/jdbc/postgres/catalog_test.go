@@ -168,3 +168,8 @@ func TestVariantsUseTheOldCatalog(t *testing.T) {
 	s.Apply("Kingbase keeps generated keys", s.Must(changer.Replace(ctx, c, pathOf("t_new"), pathOf("t"), nil))...)
 	s.Want("5", "TABLE t")
 }
+
+func TestEqualForeignKeysOfTwoTablesAreBothFound(t *testing.T) {
+	s, d := replay(t, "CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b (id int REFERENCES a); CREATE TABLE c (id int REFERENCES a)")
+	s.Check("foreign keys")(d.ForeignKeys(t.Context(), s.Conn, pathsOf("a")))
+}
