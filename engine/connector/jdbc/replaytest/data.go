@@ -49,7 +49,7 @@ func Column(t *testing.T, text string) record.Column {
 // Values returns an array for the elements of a JSON list. Bytes are in Base64.
 func Values(t *testing.T, typ record.Type, elements string) arrow.Array {
 	t.Helper()
-	values, _, err := array.FromJSON(memory.DefaultAllocator, typ.Arrow(), strings.NewReader("["+elements+"]"), array.WithUseNumber())
+	values, _, err := array.FromJSON(memory.DefaultAllocator, typ.Arrow(), strings.NewReader("["+elements+"]"))
 	must(t, err)
 	return values
 }
