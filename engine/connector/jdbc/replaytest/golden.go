@@ -49,7 +49,7 @@ func (g *Golden) Check(format string, args ...any) func(results ...any) {
 		for i, result := range results {
 			texts = append(texts[:i], show(reflect.ValueOf(result)))
 		}
-		g.text.WriteString(random.ReplaceAllString(fmt.Sprintf(format, args...)+": "+strings.Join(texts, ", ")+"\n", placeholder))
+		g.text.WriteString(random.ReplaceAllString(fmt.Sprintf(format, args...)+": "+strings.Join(texts, ", ")+"\n", randomMark))
 	}
 }
 

@@ -156,7 +156,7 @@ func (s *server) checkUsed() {
 // random matches what the dialects choose anew each time. An answer may repeat the last such text.
 var random = regexp.MustCompile(`\b[A-Z2-7]{26}\b|seikan_(moved|spare)_[a-z2-7]{12}|'%\d+%'`)
 
-const placeholder = "{random}"
+const randomMark = "{random}"
 
 func (s *server) replay(client net.Conn, n int) {
 	if n >= len(s.sessions) {
@@ -170,7 +170,7 @@ func (s *server) replay(client net.Conn, n int) {
 	chosen := ""
 	for _, m := range append(session, message{request, hangUp}) {
 		if m.mark == answer {
-			raw, err := p.encodeAnswer(splitWords(strings.ReplaceAll(m.text, placeholder, chosen)))
+			raw, err := p.encodeAnswer(splitWords(strings.ReplaceAll(m.text, randomMark, chosen)))
 			if err != nil {
 				s.t.Errorf("%s has the invalid answer %s: %v", s.file, m.text, err)
 				return
@@ -214,7 +214,7 @@ func (s *server) record(client net.Conn, n int) {
 		if mark == request {
 			chosen, text = random.FindString(text), abridge(text)
 		} else if chosen != "" {
-			text = strings.ReplaceAll(text, chosen, placeholder)
+			text = strings.ReplaceAll(text, chosen, randomMark)
 		}
 		for len(s.sessions) <= n {
 			s.sessions = append(s.sessions, nil)

@@ -52,7 +52,7 @@ func valueOf(word string) []byte {
 
 // abridge returns a request as a recording has it. A digest stands for most of a long one, such as a query of the catalog.
 func abridge(text string) string {
-	text = random.ReplaceAllString(text, placeholder)
+	text = random.ReplaceAllString(text, randomMark)
 	hasLines := strings.Contains(text, `\nFROM `) || strings.Contains(text, `\n  `)
 	if len(text) <= 200 || (len(text) <= 800 && !hasLines) {
 		return text
