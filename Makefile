@@ -43,7 +43,7 @@ test: ## the unit tests, which need only Go; lists the other tests at its end
 stages:
 	@echo $(STAGES)
 
-program-test: ## commands, nodes and all plugins together; needs only Go
+program-test: ## commands, nodes, their state and all plugins together; needs only Go
 race-test: ## the engine's concurrent packages with the race detector
 databases-test: ## Jdbc, copy and verify on PostgreSQL, MySQL and MariaDB
 cdc-test: ## change data capture from them

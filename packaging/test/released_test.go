@@ -4,11 +4,14 @@ import (
 	"path/filepath"
 	"runtime"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // TestUpgradeFromTheFirstRelease installs the release whose configuration files dpkg managed, with its scripts and its
 // unit, changes files as administrators do, and upgrades the running node without a terminal.
 func TestUpgradeFromTheFirstRelease(t *testing.T) {
+	seeds.Variation(t)
 	asked(t)
 	m := boot(t, "released")
 	program := m.put(program(t, older, runtime.GOARCH))

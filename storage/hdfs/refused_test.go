@@ -78,6 +78,7 @@ func lateBlockReports(t *testing.T, keys map[string]string) {
 }
 
 func TestNameNodeFailover(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	hadoop(t)
 	server := parts.Own(t, "hdfs", "HDFS_HA=1")
@@ -104,6 +105,7 @@ func TestNameNodeFailover(t *testing.T) {
 }
 
 func TestKerberos(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	hadoop(t)
 	const ticketLife = 8 * time.Second

@@ -38,6 +38,7 @@ const leakRounds = 2
 
 // TestShortJobsLeaveNothingBehind runs many short jobs in sequence. (P5)
 func TestShortJobsLeaveNothingBehind(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	jobs := seeds.Count(120, 10_000) // each round has more jobs than there is room for goroutines
 	c := testbed.StartCluster(t, 3, calm())

@@ -10,6 +10,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/rpc"
@@ -24,6 +25,7 @@ func (c *hollowCluster) cost() cost {
 }
 
 func TestIdleJobsCostNothingAndOutliveTheMaster(t *testing.T) {
+	seeds.Variation(t)
 	const workers, jobs = 3, 30
 	const lease = time.Minute // so that none expires on a slow machine
 	c := startHollow(t, workers, testbed.Options{Programs: []string{testbed.Seikan(t)}, Lease: lease})

@@ -26,9 +26,10 @@ type stage struct {
 // tagged reports whether the stage runs the tests whose files have its name as a build tag, instead of whole packages.
 func (s stage) tagged() bool { return s.packages == nil && s.allBut == nil }
 
-// assembled are the packages that test the program, its nodes and its packaging as a whole, the slowest first.
-var assembled = []string{"./appliance/node", "./appliance/cli", "./appliance/builtin", "./web", "./appliance/testbed/roundtrip", "./appliance/history",
-	"./packaging/test", "./packaging/sbom", "./appliance/local", "./appliance/testbed/pushdown"}
+// assembled are the packages that test the program, its nodes, its replicated state and its packaging as a whole, the slowest first.
+var assembled = []string{"./appliance/node", "./appliance/cli", "./appliance/builtin", "./web", "./db/raft", "./appliance/testbed/roundtrip",
+	"./appliance/history", "./db/state", "./db/query", "./engine/runtime/master", "./engine/runtime/checkpoint", "./db/backup", "./db/local",
+	"./packaging/test", "./appliance/cluster/member", "./packaging/sbom", "./appliance/local", "./appliance/testbed/pushdown"}
 
 // goOnly are the stages that together have all tests without a build tag.
 var goOnly = []string{"unit", "program"}

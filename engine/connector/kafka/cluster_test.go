@@ -31,6 +31,7 @@ type cluster struct {
 
 // The subtests share one cluster, and the last ones kill its second broker.
 func TestKafka4(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	server := parts.Own(t, "kafka4")
 	c := cluster{connect(t, server.Env["KAFKA4_ADDR"]), server}

@@ -95,7 +95,7 @@ test('an incremental job copies one table again, and picks up a new one', async 
   expect(errors).toEqual([])
 })
 
-test('one cursor column for many tables and a rate limit apply to runs, and survive Edit job', async () => {
+variation('one cursor column for many tables and a rate limit apply to runs, and survive Edit job', async () => {
   const dated = (name: string) => `${table(name)} ALTER TABLE ${name} ADD updated int; UPDATE ${name} SET updated = id;`
   const source = addConnection('shop', `CREATE SCHEMA erp; ${['customers', 'erp.items', 'orders'].map(dated).join('')} ${table('"v1.notes"')}`)
   const target = addConnection('store')
@@ -240,7 +240,7 @@ variation('the duplicate of a job file keeps its secrets, and has its own cursor
   expect(errors).toEqual([])
 })
 
-test('a run is retried as often as Edit job says, and stopped at its time limit', async () => {
+variation('a run is retried as often as Edit job says, and stopped at its time limit', async () => {
   const source = addConnection('shop', table('orders'))
   const onInsert = (body: string) => `CREATE OR REPLACE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN ${body}; RETURN new; END$$;`
   const target = addConnection(
@@ -275,7 +275,7 @@ test('a run is retried as often as Edit job says, and stopped at its time limit'
   expect(errors).toEqual([])
 })
 
-test('Backfill leads to a date filter, and then copies the rows of its periods', async () => {
+variation('Backfill leads to a date filter, and then copies the rows of its periods', async () => {
   const source = addConnection(
     'shop',
     `CREATE TABLE orders (id int PRIMARY KEY, v text, day date);
