@@ -74,14 +74,13 @@ func copyCommand(t *terminal) *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringSliceVarP(&r.keys, "key", "k", nil, "`COLUMN` that identifies a row; rows with a known key are updated, not added (repeatable)")
+	f.StringSliceVarP(&r.keys, "key", "k", nil, "update the rows that match on `COLUMN`, and insert the others (upsert; repeatable)")
 	r.addJobFlags(f)
 	f.BoolVar(&r.restart, "restart", false, "start a copy from a database over, even if it was interrupted or cut over")
-	f.BoolVar(&r.cutover, "cutover", false, "with --follow, catch up, compare the numbers of rows, add constraints, advance sequences and end the copy")
-	f.BoolVar(&r.verify.on, "verify", false,
-		"compare all rows by key and value after a database copy, and fail if they differ; a cutover does so unless --verify=false")
-	f.BoolVarP(&r.yes, "yes", "y", false, "with --replace, also delete a folder's other files of the same format; "+
-		"in a database copy, do not ask about the target's tables and rows; after a failed copy, add the rows that it has left again")
+	f.BoolVar(&r.cutover, "cutover", false, "with --follow, catch up, verify, add constraints, advance sequences and stop")
+	f.BoolVar(&r.verify.on, "verify", false, "compare all rows after a database copy; --verify=false skips that in a cutover")
+	f.BoolVarP(&r.yes, "yes", "y", false, "agree to changes of a database's existing tables and rows, to adding a failed\n"+
+		"copy's rows again, and to --replace deleting a folder's other files of that format")
 	f.BoolVar(&r.print, "print", false, "print the job file and copy nothing")
 	f.BoolVarP(&r.run.quiet, "quiet", "q", false, "print neither progress nor statistics")
 	strictFlag(c, &r.run)
@@ -91,24 +90,18 @@ func copyCommand(t *terminal) *cobra.Command {
 
 // addJobFlags adds the flags that decide the job file, apart from --key.
 func (r *copyRequest) addJobFlags(f *pflag.FlagSet) {
-	f.StringArrayVar(&r.masks, "mask", nil,
-		"hide the values of a column, `[TABLE.]COLUMN[=MASK]`, with hash (the default), null or keep_last:N (repeatable)")
-	f.StringArrayVar(&r.cursors, "incremental", nil,
-		"copy only the rows whose `[TABLE.]COLUMN` has grown since the last run of the same command (repeatable)")
-	f.BoolVar(&r.replace, "replace", false,
-		"replace the target's rows or files when the copy is complete, or warn that they are deleted first")
+	f.StringArrayVar(&r.masks, "mask", nil, "mask `[TABLE.]COLUMN[=MASK]` with hash (default), null or keep_last:N (repeatable)")
+	f.StringArrayVar(&r.cursors, "incremental", nil, "copy only the rows whose `[TABLE.]COLUMN` grew since the last run (repeatable)")
+	f.BoolVar(&r.replace, "replace", false, "replace the target's rows or files")
 	f.BoolVar(&r.evolve, "evolve", false, "add the columns that the target table lacks, and widen those that are too narrow")
-	r.addFlags(f, "the source, or else of the sink; sink.KEY is always for the sink", "that a database source runs, or that transforms the rows of any other source")
+	r.addFlags(f, "the source or sink; sink.KEY picks the sink", "that chooses, renames and filters columns and rows")
 	r.extras.addFlags(f)
-	f.StringVar(&r.format, "format", "", "`NAME` of the format to write, if the target's name does not imply one: "+
-		"csv, json, parquet, orc, avro, excel, xml or text; binary copies files unchanged")
-	f.StringVar(&r.typesMode, "types", jobgen.NativeTypes,
-		"`MODE` of new targets: native keeps UUIDs, JSON and instants as such; compatible creates the types of SeaTunnel job files")
-	f.StringSliceVar(&r.tables, "tables", nil, "copy only the tables that match `PATTERN`, such as orders, 'order_*' or 'sales.*' (repeatable)")
+	f.StringVar(&r.format, "format", "", "write format `NAME`: csv, json, parquet, orc, avro, excel, xml, text or binary")
+	f.StringVar(&r.typesMode, "types", jobgen.NativeTypes, "`MODE` of new columns: native, or compatible for SeaTunnel's types")
+	f.StringSliceVar(&r.tables, "tables", nil, "copy only the tables that match `PATTERN`, such as 'order_*' (repeatable)")
 	f.StringSliceVar(&r.exclude, "exclude", nil, "skip the tables that match `PATTERN` (repeatable)")
-	f.BoolVar(&r.noConstraints, "no-constraints", false, "create the tables of a database without defaults, checks, foreign keys and sequences")
-	f.BoolVar(&r.allObjects, "all-objects", false,
-		"create the missing views, routines, triggers and policies even if the target is not empty or tables are skipped")
+	f.BoolVar(&r.noConstraints, "no-constraints", false, "create tables without defaults, checks, foreign keys and sequences")
+	f.BoolVar(&r.allObjects, "all-objects", false, "add views, routines, triggers and policies even to a non-empty or partial copy")
 	f.BoolVar(&r.privileges, "privileges", false, "copy the owners and grants of a database; its roles must exist in the target")
 	f.BoolVar(&r.noTriggers, "no-triggers", false, "do not fire the triggers of the target's tables, or fail before writing")
 	f.BoolVar(&r.follows, "follow", false, "keep the target in sync after the initial copy (change data capture)")

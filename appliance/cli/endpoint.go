@@ -44,10 +44,9 @@ type corrections struct {
 }
 
 func (c *corrections) addFlags(f *pflag.FlagSet, settings, query string) {
-	f.StringArrayVar(&c.settings, "set", nil, "set `KEY=VALUE`, an option of "+settings+" (repeatable)")
-	f.StringArrayVar(&c.types, "type", nil,
-		"give a column a type, `[TABLE.]COLUMN=TYPE`, such as zip=string or 'orders.price=decimal(10,2)' (repeatable)")
-	f.BoolVar(&c.allText, "all-text", false, "read the values of a file as text, exactly as they are written, unless --type names their column")
+	f.StringArrayVar(&c.settings, "set", nil, "`KEY=VALUE` option of "+settings+" (repeatable)")
+	f.StringArrayVar(&c.types, "type", nil, "set a type as `[TABLE.]COLUMN=TYPE`, such as zip=string (repeatable)")
+	f.BoolVar(&c.allText, "all-text", false, "read a file's values as text, exactly as written; --type overrides it")
 	f.StringVar(&c.query, "query", "", "`SELECT` statement "+query)
 }
 

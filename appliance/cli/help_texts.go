@@ -3,7 +3,7 @@ package cli
 // The help of the commands that a new user reads first. A test parses every example.
 
 const rootHelp = `Seikan moves data between files, databases and queues, on this machine or on a cluster.
-Start with seikan copy --help, which has an example for each common task.
+Start with seikan copy --help, which has examples of the common tasks.
 seikan help WORDS searches the manual, as in seikan help skip bad rows.
 
 It runs SeaTunnel's job files (HOCON, JSON, SQL) as they are. Called as seatunnel.sh, it takes SeaTunnel's flags.`
@@ -14,29 +14,13 @@ const rootExamples = `  seikan look customers.csv                               
   seikan run job.conf                                          # a job file
   seikan jobs                                                  # what ran here, and how it ended`
 
-const copyHelp = `Copy detects the format and the columns of SOURCE, as look does, and writes the rows to TARGET. It creates missing tables,
-but a database of PostgreSQL or MySQL must exist.
+const copyHelp = `Copy reads SOURCE, detects its format and columns, and writes the rows to TARGET. It creates missing tables, but a
+PostgreSQL or MySQL database must exist. Leave out the table to copy a whole database.
 
-The most common flags:
+SOURCE and TARGET are paths or URLs. Put a password in the URL or in these variables:
 
-    --key id                       update the rows with a known key instead of adding them again (upsert)
-    --replace                      replace the rows or files of the target
-    --incremental updated_at       copy only what is new since the last run
-    --follow                       keep the target in sync with a database
-    --tables 'order_*'             copy only some tables of a database
-    --query 'select …'             choose, rename and filter columns and rows
-    --type zip=string              correct the type of a column
-    --set sheet_name=Orders        read this sheet of an Excel file
-    --set 'field_delimiter=;'      name the delimiter of a csv file
-    --set encoding=windows-1252    name the encoding of a text file
-    --set dirty.max-count=100      skip up to 100 bad rows instead of failing
-
-All flags are at the end. seikan connectors LocalFile lists the options for files, and seikan help WORDS searches the manual.
-
-SOURCE and TARGET are a path or a URL; the file extension determines the format. Passwords are in the URL or in these variables:
-
-    orders.csv, exports/, 'logs/*.json'     a file, a folder or, as a source, a pattern in quotes
-    shop.zip/orders.csv                     a source in a zip or tar, which is read like a folder
+    orders.csv, exports/, 'logs/*.json'     a file, a folder or, as a source, a wildcard in quotes
+    shop.zip/orders.csv                     a source in a zip or tar archive
     -                                       standard input or output
     sqlite:FILE/TABLE
     postgresql://USER@HOST/DATABASE/TABLE   PGPASSWORD or ~/.pgpass
@@ -44,65 +28,31 @@ SOURCE and TARGET are a path or a URL; the file extension determines the format.
     s3://BUCKET/PATH                        AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, AWS_ENDPOINT_URL
     az://CONTAINER/PATH                     AZURE_STORAGE_ACCOUNT, AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN
     gs://BUCKET/PATH                        GOOGLE_APPLICATION_CREDENTIALS
-    @NAME/TABLE                             a connection of seikan connection
+    @NAME/TABLE                             a connection saved with seikan connection
 
-There are also clickhouse://, iceberg://, elasticsearch://, mongodb://, kafka://, sftp://, hdfs://, https:// and others.
+Warning: --follow deletes the target's rows that the source lacks, including rows that were there before.
 
-A column gets a type only if all of its values keep their digits, and an existing table decides the types. --type and --set
-correct a guess. Nested fields become separate columns in databases and csv files.
-
-A database without a table is copied as a whole, to another database or to a folder. Created tables get their indexes,
-defaults, checks, foreign keys and sequences. An empty database of the same engine also gets the views, routines, triggers,
-policies and partitions. The copy ends with a report of the skipped objects. If it is killed, the same command resumes it.
-
-With --follow, the copy of a PostgreSQL, MySQL, MariaDB or MongoDB database stays in sync: changes of rows and columns, and
-new tables, are copied until Ctrl-C, which offers a cutover. PostgreSQL needs wal_level = logical, MySQL and MariaDB need
-binlog_format = ROW, and the user needs the right to replicate. Rows that the source does not have are deleted from the
-target's tables, including rows that were there before. On a terminal, the first start asks if these tables have rows.
-A MongoDB target keeps such rows unless you add --yes.
-
-With --follow, kafka://BROKER/PREFIX stands for the topics PREFIX.TABLE, which have changes in Debezium's format. A copy from
-topics deletes only the rows that their messages delete, and has no cutover.
-
-With --replace, a folder loses only the files that Seikan has named. If it or a subfolder has other files of the same format,
-the copy lists them and stops; --yes deletes them, too.
-
-With --incremental, the same command copies only the rows that are new or changed since its last run, and replaces rows by
-their key. It does not copy deletes, and only its first run copies rows in which the column is null.
-
-With --mask, the values of a column are replaced before they are written or shown. After --query, --mask and --key name columns
-of the query's result, which has no key of its own. In a query of files, a <> 'x' is true if a is null, as in SeaTunnel;
-NOT (a = 'x') leaves such rows out. The filter tests unmasked values. For files, --mask also takes a column of the source or a
-nested field, and hides whatever is computed from it.`
+For ClickHouse, Iceberg, Kafka, MongoDB, SFTP and more, see seikan help url-schemes. seikan help file-options lists
+what you can --set for files, and seikan help WORDS searches the manual.`
 
 const copyExamples = `  # Load a file. With --key, a second run updates the rows instead of adding them again.
   seikan copy customers.csv postgresql://app@db/shop/customers --key id
 
-  # Load files from S3, or from a zip. Files with different columns need one command each.
-  seikan copy 's3://my-bucket/exports/*.csv' postgresql://app@db/shop/orders --type zip=string
-  seikan copy export.zip/customers.csv sqlite:shop.db/customers
+  # Correct what was detected, choose a sheet, or skip up to 100 bad rows.
+  seikan copy 'in/*.csv' orders.parquet --type zip=string --set 'field_delimiter=;' --set encoding=windows-1252
+  seikan copy shop.xlsx sqlite:shop.db/orders --set sheet_name=Orders --set dirty.max-count=100
 
   # Rename, filter and mask columns. In a query, a file is the table with its name.
   seikan copy customers.csv german.parquet --mask email \
     --query "select id, name as customer, email from customers where country = 'DE'"
-  seikan copy postgresql://app@db/shop sqlite:test.db --mask email --mask users.phone=keep_last:4
 
-  # Copy a database once.
+  # Copy a database once, or only the rows that changed since the last run.
   seikan copy mysql://app@old/shop postgresql://app@new/shop --exclude 'log_*'
-
-  # Migrate a database in use: follow it, stop the application, press Ctrl-C, and cut over.
-  seikan copy mysql://app@old/shop postgresql://app@new/shop --follow
-  seikan copy mysql://app@old/shop postgresql://app@new/shop --follow --cutover --verify
-
-  # Keep a mirror in ClickHouse, Iceberg or a search index.
-  seikan copy postgresql://app@db/shop clickhouse://app@warehouse/shop --follow
-  seikan copy postgresql://app@db/shop iceberg://catalog:8181/shop/ --follow
-  seikan copy postgresql://app@db/shop elasticsearch://search:9200 --follow
-
-  # Copy changed rows every night: run the first command from cron, or schedule its job file.
   seikan copy postgresql://app@db/shop/orders sqlite:shop.db/orders --incremental updated_at
-  seikan copy postgresql://app@db/shop/orders sqlite:shop.db/orders --incremental updated_at --print > orders.conf
-  seikan schedule orders.conf "0 2 * * *" --env-file orders.env    # a file with the line PGPASSWORD=…`
+
+  # Keep a database in sync. To finish a migration, stop the application, press Ctrl-C, and cut over.
+  seikan copy mysql://app@old/shop postgresql://app@new/shop --follow
+  seikan copy mysql://app@old/shop postgresql://app@new/shop --follow --cutover`
 
 const lookExamples = `  seikan look customers.csv
   seikan look exports/                          # also shows how the files differ

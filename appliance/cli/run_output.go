@@ -28,7 +28,7 @@ func runOutputFlag(c *cobra.Command, r *runRequest) *string {
 	c.Flags().BoolVarP(&r.verbose, "verbose", "v", false, "on a terminal, print all notes and the full report instead of the summary")
 	output := &choice{value: "table", choices: []string{"text", "json", "table", "summary"}}
 	c.Flags().VarP(output, "output", "o",
-		"output format: summary, json, text (the full report) or table (SeaTunnel's statistics); a terminal gets the summary for the last two")
+		"output format: summary, json, text (the full report) or table (SeaTunnel's\nstatistics); a terminal gets the summary for the last two")
 	_ = c.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(output.choices, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	return &output.value
 }
