@@ -111,7 +111,7 @@ func TestReferencePagesAreUpToDate(t *testing.T) {
 		}
 	}
 	for name := range got {
-		if _, ok := want[name]; !ok {
+		if _, ok := want[name]; !ok && !strings.HasPrefix(name, "limits/") { // those are written by hand
 			t.Errorf("web/docs/reference/%s describes nothing in this build", name)
 		}
 	}
@@ -156,6 +156,33 @@ func TestReferenceRemovesOnlyItsOwnPages(t *testing.T) {
 	}
 	if _, err := os.Stat(note); err != nil {
 		t.Error("a page written by hand was removed")
+	}
+}
+
+func TestReferenceListsEachOptionOnce(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	seikan(t, "docs", dir)
+	all := pages(t, dir)
+	section := func(page, heading string) string {
+		_, text, _ := strings.Cut(all[page], "\n## "+heading+"\n")
+		text, _, _ = strings.Cut(text, "\n#")
+		return text
+	}
+	shared := strings.NewReplacer("../file-options.md#reading", section("file-options.md", "Reading"),
+		"../file-options.md#writing", section("file-options.md", "Writing"), "../http-options.md#reading", section("http-options.md", "Reading"))
+	for _, s := range plugin.Specs("") {
+		text := shared.Replace(section(s.Kind+"/"+s.Name+".md", "Options"))
+		for _, o := range s.Options {
+			if n := strings.Count(text, "\n| `"+o.Key+"` |"); n != 1 {
+				t.Errorf("%s %s: its page and the shared one list %s %d times", s.Kind, s.Name, o.Key, n)
+			}
+		}
+	}
+	for _, page := range []string{"source/S3File.md", "sink/S3File.md", "source/Jira.md"} {
+		if strings.Contains(all[page], "| `encoding` |") {
+			t.Errorf("%s repeats a shared option", page)
+		}
 	}
 }
 

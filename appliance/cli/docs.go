@@ -40,13 +40,16 @@ func docsCommand(t *terminal) *cobra.Command {
 // writeReference writes the index, the page of each plugin and those of the other references, and removes the pages of
 // plugins that this build does not have.
 func writeReference(dir string) (int, error) {
-	pages := map[string]string{"README.md": indexPage(), "env.md": specPage(plan.EnvSpec), "configuration.md": configurationPage(),
+	pages := map[string]string{"README.md": indexPage(), "env.md": specPage(plan.EnvSpec, sharedPart{}), "configuration.md": configurationPage(),
 		"sql-functions.md": functionsPage(), "rest-api.md": restPage(), "error-codes.md": codesPage(),
 		"sql-views.md": viewsPage(), "commands.md": commandsPage(), "connectors.md": matrixPage(), "storage-keys.md": storageKeysPage(),
 		"difference-codes.md": differencesPage(), "deviations.md": deviationsPage(), "type-mappings.md": typesPage(),
 		"exit-codes.md": exitCodesPage(), "url-schemes.md": schemesPage(), "api-routes.md": apiRoutesPage()}
 	for _, s := range plugin.Specs("") {
-		pages[pageName(s)] = specPage(s)
+		pages[pageName(s)] = specPage(s, sharedPart{})
+	}
+	for _, f := range families() {
+		f.addPages(pages)
 	}
 	for _, kind := range kinds {
 		if err := os.MkdirAll(filepath.Join(dir, kind), 0o755); err != nil {
@@ -84,7 +87,7 @@ func indexPage() string {
 	b.WriteString(generated + `
 # Reference
 
-These pages are generated from the code that runs, so they describe this version.
+Apart from "Limits and formats", these pages are generated from the code of this version.
 
 | Page | What it lists |
 |---|---|
@@ -93,6 +96,8 @@ These pages are generated from the code that runs, so they describe this version
 | [URL schemes](url-schemes.md) | Every kind of URL that can be a source or a target |
 | [Connector matrix](connectors.md) | Every source and sink, with its delivery guarantee and its promises |
 | [env](env.md) | The options of the ` + "`env`" + ` block, which apply to the whole job |
+| [File options](file-options.md) | The options for reading and writing files, on every kind of storage |
+| [HTTP options](http-options.md) | The options that Http shares with the sources for web services |
 | [Type mappings](type-mappings.md) | The type that each sink creates, and what the types of each system hold |
 | [SQL functions](sql-functions.md) | Every function of the Sql transform |
 | [REST API](rest-api.md) | Every call, with parameters, answers and status codes |
@@ -104,6 +109,11 @@ These pages are generated from the code that runs, so they describe this version
 | [Deviations from SeaTunnel's output](deviations.md) | Where a job file gives other output than in SeaTunnel |
 | [Difference codes](difference-codes.md) | Every kind of difference in a [run report](../report.md) |
 | [Configuration](configuration.md) | Every key of ` + "`seatunnel.yaml`, `hazelcast.yaml`" + ` and the other files that a node reads |
+| [Limits and formats: files](limits/files.md) | Details of reading and writing files |
+| [Limits and formats: databases](limits/databases.md) | Details of database copies and change data capture |
+| [Limits and formats: connectors](limits/connectors.md) | Details of individual systems |
+| [Limits and formats: automation](limits/automation.md) | Details of job files, schedules and alerts |
+| [Limits and formats: servers](limits/servers.md) | Details of nodes and clusters |
 
 The tables below have the connectors and transforms of this build; ` + "`seikan connectors NAME`" + ` prints the same. Every plugin also takes
 ` + "`plugin_output` (formerly `result_table_name`), `plugin_input` (formerly `source_table_name`) and `parallelism`" + `: see
@@ -144,15 +154,17 @@ func missingPlugins(b *strings.Builder) {
 	}
 }
 
-func specPage(s *option.Spec) string {
+func specPage(s *option.Spec, shared sharedPart) string {
 	var b strings.Builder
 	title := s.Name + " " + s.Kind
 	if s.Name == s.Kind {
 		title = s.Name
 	}
 	fmt.Fprintf(&b, "%s\n# %s\n\n%s\n", generated, title, s.Summary)
-	if s.Doc != "" {
-		fmt.Fprintf(&b, "\n%s\n", s.Doc)
+	for _, p := range paragraphsOf(s) {
+		if p != "" && !slices.Contains(paragraphsOf(&shared.Spec), p) {
+			fmt.Fprintf(&b, "\n%s\n", p)
+		}
 	}
 	if s.Example != "" {
 		fmt.Fprintf(&b, "\n```hocon\n%s\n```\n", s.Example)
@@ -161,12 +173,16 @@ func specPage(s *option.Spec) string {
 		fmt.Fprintf(&b, "\nDelivery: %s ([guarantees](../../how-seikan-works.md#delivery-guarantees)).\n", delivery)
 	}
 	b.WriteString("\n## Options\n")
-	optionTable(&b, s.Options, s.Rules, "")
+	if shared.link != "" {
+		fmt.Fprintf(&b, "\nMost options are in %s. %s adds these:\n", shared.link, s.Name)
+	}
+	own := slices.DeleteFunc(slices.Clone(s.Options), func(o option.Option) bool { return shared.Find(o.Key) != nil })
+	optionTable(&b, own, s.Options, s.Rules, "")
 	return b.String()
 }
 
-// optionTable writes the options of one level, their rules, and then the levels below.
-func optionTable(b *strings.Builder, options []option.Option, rules []option.Rule, path string) {
+// optionTable writes some or all of the options of a level, its rules, and then the levels below.
+func optionTable(b *strings.Builder, options, level []option.Option, rules []option.Rule, path string) {
 	if len(options) == 0 {
 		b.WriteString("\nNone.\n")
 		return
@@ -208,7 +224,7 @@ func optionTable(b *strings.Builder, options []option.Option, rules []option.Rul
 			continue
 		}
 		fmt.Fprintf(b, "\n### `%s`\n", path+o.Key)
-		if sameFields(o.Fields, options) {
+		if sameFields(o.Fields, level) {
 			b.WriteString("\nEach block takes the options above, except those that hold blocks themselves.\n")
 			ruleList(b, o.Rules, true)
 			continue
@@ -217,7 +233,7 @@ func optionTable(b *strings.Builder, options []option.Option, rules []option.Rul
 			b.WriteString("\nEach block takes `" + plugin.TablePath + "`, the table's name as `database.table` or `database.schema.table`, and the options above.\n")
 			continue
 		}
-		optionTable(b, o.Fields, o.Rules, path+o.Key+".")
+		optionTable(b, o.Fields, o.Fields, o.Rules, path+o.Key+".")
 	}
 }
 

@@ -20,7 +20,7 @@ func configurationPage() string {
 		"and logged once at start; their descriptions say so.\n")
 	for _, s := range config.Specs() {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n", s.Name, s.Summary)
-		optionTable(&b, s.Options, s.Rules, "")
+		optionTable(&b, s.Options, s.Options, s.Rules, "")
 	}
 	b.WriteString("\n## jvm_options\n\nOptions of the JVM, from the file, the environment variable `JvmOption` and `-DJvmOption`; the last one wins. " +
 		"All others have no effect.\n\n| Option | |\n|---|---|\n")
