@@ -19,12 +19,14 @@ func TestRecipes(t *testing.T) {
 		page     string
 		sections []string
 	}{
-		{"load-files.md", []string{"Load a CSV file into a table", "Try a copy with a few rows", "CSV headers, delimiters and short rows"}},
-		{"load-files.md", []string{"See what is in a file"}},
+		{"load-files.md", []string{"Load a CSV file into a table", "Try a copy with a few rows", "Keep leading zeros", "CSV headers, delimiters and short rows"}},
+		{"load-files.md", []string{"Preview a file and its schema"}},
 		{"load-files.md", []string{"Load nested JSON into a table"}},
 		{"load-files.md", []string{"Load the sheets of an Excel workbook"}},
 		{"load-files.md", []string{"Move or delete files after loading"}},
 		{"export.md", []string{"Export a table to Parquet, CSV or Excel", "Write one file per month", "Copy files unchanged"}},
+		{"export.md", []string{"Export a table to Parquet, CSV or Excel", "Split the output into files by rows", "Write partitioned Parquet"}},
+		{"masks.md", []string{"Mask or anonymize a column"}},
 		{"incremental.md", []string{"How a cursor works", "Load only new files"}},
 		{"types.md", []string{"Example", "Choose the type of a column"}},
 		{"jobs.md", []string{"Resume a failed run"}},
