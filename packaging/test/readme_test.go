@@ -9,7 +9,7 @@ import (
 	"seikan/appliance/testbed/parts"
 )
 
-// TestReadmeFollowsMySQL runs the README's CDC commands: with the program of the deb, and with the image.
+// TestReadmeFollowsMySQL runs the README's CDC command: with the program of the deb, and with the image.
 func TestReadmeFollowsMySQL(t *testing.T) {
 	asked(t)
 	my := parts.Env(t, "mysql", "MYSQL_ADDR", "MYSQL_USER", "MYSQL_PASSWORD", "MYSQL_CLIENT")
@@ -17,8 +17,8 @@ func TestReadmeFollowsMySQL(t *testing.T) {
 	host, port, _ := strings.Cut(my["MYSQL_ADDR"], ":")
 	readme := read(t, root+"/README.md")
 	grant := regexp.MustCompile(`GRANT [^;]*`).FindString(readme)
-	command := regexp.MustCompile(`copy mysql.* --follow`).FindAllString(readme, -1)
-	for i, name := range []string{"by_package", "by_image"} {
+	command := regexp.MustCompile(`copy mysql.* --follow`).FindString(readme)
+	for _, name := range []string{"by_package", "by_image"} {
 		t.Run(name, func(t *testing.T) {
 			mysql := func(sql string) {
 				run(t, ".", []string{"MYSQL_PWD=" + my["MYSQL_PASSWORD"]}, my["MYSQL_CLIENT"], "--no-defaults", "-h"+host, "-P"+port, "-u"+my["MYSQL_USER"], "-e", strings.ReplaceAll(sql, "shop", name))
@@ -27,7 +27,7 @@ func TestReadmeFollowsMySQL(t *testing.T) {
 				"; CREATE DATABASE shop; CREATE TABLE shop.orders (id int PRIMARY KEY, city text); INSERT INTO shop.orders VALUES (1, 'Osaka'), (2, 'Kyoto')")
 			run(t, ".", nil, "psql", pg["POSTGRES_URL"], "-c", "CREATE DATABASE "+name)
 			target := pg["POSTGRES_USER"] + "@" + pg["POSTGRES_ADDR"] + "/" + name
-			args := strings.Fields(strings.NewReplacer("db1/shop", my["MYSQL_ADDR"]+"/"+name, "app@db2/shop", target).Replace(command[i]))
+			args := strings.Fields(strings.NewReplacer("db1/shop", my["MYSQL_ADDR"]+"/"+name, "app@db2/shop", target).Replace(command))
 			env := []string{"MYSQL_PWD=secret", "PGPASSWORD=" + pg["POSTGRES_PASSWORD"]}
 			if name == "by_image" {
 				(&container{t: t, name: "follow", env: env, args: args, mounts: map[string]string{"/var/lib/seikan": newVolume(t, "/var/lib/seikan"), "/tmp": newVolume(t, "/tmp")}}).start()
