@@ -10,10 +10,7 @@ import (
 	"seikan/web/manual"
 )
 
-const (
-	manualWidth = 100 // columns of text, unless the terminal is narrower
-	manualHits  = 6
-)
+const manualWidth = 100 // columns of text, unless the terminal is narrower
 
 // addHelp adds cobra's help command, and makes it look in the manual for whatever is not a command.
 func addHelp(root *cobra.Command, t *terminal) {
@@ -23,7 +20,8 @@ func addHelp(root *cobra.Command, t *terminal) {
 	describeCommand := help.Run
 	help.Use = "help [COMMAND | WORDS | PAGE[#SECTION]]"
 	help.Short = "Describe a command, or search the manual"
-	help.Long = "Help describes a command, prints a page or a section of the manual, or searches the manual and prints the best section.\n" +
+	help.Long = "Help describes a command, prints a page or a section of the manual, or searches the manual.\n" +
+		"A search prints the section that clearly matches best, or else a short list.\n" +
 		"If a page has the name of a command, add .md to its name."
 	help.Example = "  seikan help copy\n  seikan help skip bad rows\n  seikan help sql.md"
 	help.Run = nil
@@ -36,14 +34,14 @@ func addHelp(root *cobra.Command, t *terminal) {
 	}
 }
 
-// printManual prints the page or section with an address, or else the best answer to a question.
+// printManual prints the page or section with an address, the section that clearly answers a question, or a list of those that may.
 func printManual(t *terminal, question string) error {
 	width := min(cmp.Or(t.out.width(), manualWidth), manualWidth)
 	if page, anchor, ok := manual.Resolve(question); ok {
 		fmt.Fprint(t.out, page.Plain(anchor, width))
 		return nil
 	}
-	found := manual.Search(question, manualHits)
+	found := manual.Search(question, manual.ShortList)
 	if len(found) == 0 {
 		fmt.Fprintf(t.out, "The manual has nothing about %q. seikan --help lists the commands, and these are the pages:\n", question)
 		for _, p := range manual.Pages() {
@@ -51,18 +49,31 @@ func printManual(t *terminal, question string) error {
 		}
 		return nil
 	}
-	best := found[0]
-	fmt.Fprintf(t.out, "%s\nFrom the page %q: %s\n", best.Plain(width), best.Page.Title, manual.Command(best.Page.Name, ""))
-	if len(found) > 1 {
-		fmt.Fprintln(t.out, "\nSee also:")
+	if best := found[0]; best.Wins {
+		fmt.Fprintf(t.out, "%s\nFrom the page %q: %s\n", best.Plain(width), best.Page.Title, manual.Command(best.Page.Name, ""))
+		listSections(t, "\nSee also:", found[1:], width)
+		return nil
 	}
-	for _, m := range found[1:] {
+	listSections(t, fmt.Sprintf("The best matches for %q:", question), found, width)
+	return nil
+}
+
+// listSections prints the title of each section, a line of its text, and the command that prints all of it.
+func listSections(t *terminal, heading string, found []manual.Match, width int) {
+	const indent = "    "
+	if len(found) > 0 {
+		fmt.Fprintln(t.out, heading)
+	}
+	for _, m := range found {
 		title, anchor := m.Page.Title, ""
 		if m.Section.Level > 1 {
 			title += ": " + m.Section.Title
 			anchor = m.Section.Anchor
 		}
-		fmt.Fprintf(t.out, "  %s\n      %s\n", title, manual.Command(m.Page.Name, anchor))
+		fmt.Fprintf(t.out, "\n%s\n", title)
+		if line := m.Excerpt(width - len(indent)); line != "" {
+			fmt.Fprintln(t.out, indent+line)
+		}
+		fmt.Fprintln(t.out, indent+manual.Command(m.Page.Name, anchor))
 	}
-	return nil
 }

@@ -22,12 +22,17 @@ func TestHelpSearchesTheManual(t *testing.T) {
 			t.Errorf("help %s differs from --help:\n%s", command, got)
 		}
 	}
-	best, others, _ := strings.Cut(run("seikan help skip bad rows"), "\nSee also:\n")
-	commands := regexp.MustCompile(`seikan help \S+`).FindAllString(others, -1)
-	if !strings.Contains(best, "dirty.max-count") || len(commands) < 3 {
-		t.Errorf("the search prints\n%s%s", best, others)
+	for question, answer := range map[string]string{"skip bad rows": "dirty.max-count", "CFG-081": "The matching rows of the table:\n  `CFG-081`"} {
+		if got := run("seikan help " + question); !strings.Contains(got, answer) || !strings.Contains(got, "\nFrom the page ") {
+			t.Errorf("%s has a clear winner, but prints\n%s", question, got)
+		}
 	}
-	for _, command := range append(commands, "seikan help sql.md") {
+	list := run("seikan help timeout")
+	if !regexp.MustCompile(`^The best matches for "timeout":\n(\n\S.*\n    .{1,96}\n    seikan help \S+\n){3,6}$`).MatchString(list) {
+		t.Errorf("a word of many sections prints\n%s", list)
+	}
+	commands := regexp.MustCompile(`(?m)^    seikan help \S+$`).FindAllString(list, -1)
+	for _, command := range append(commands, "seikan help sql.md", "seikan help file-options", "seikan help url-schemes", "seikan help limits-files") {
 		if got := run(command); !strings.Contains(got, "\n---") || strings.Contains(got, "\nFrom the page ") {
 			t.Errorf("%s prints\n%s", command, got)
 		}

@@ -13,11 +13,14 @@ import (
 // foundInManual is how many sections a search of the manual alone returns.
 const foundInManual = 30
 
+// excerptWidth is how many characters of a section a search shows.
+const excerptWidth = 160
+
 // searchManual finds sections of the manual.
 func searchManual(q string, limit int) []Found {
 	out := []Found{}
 	for _, m := range manual.Search(q, limit) {
-		f := Found{Kind: "manual", ID: m.Page.Name, Title: m.Page.Title, Text: m.Line}
+		f := Found{Kind: "manual", ID: m.Page.Name, Title: m.Page.Title, Text: m.Excerpt(excerptWidth)}
 		if m.Section.Level > 1 {
 			f.ID = f.ID + "#" + m.Section.Anchor
 			f.Title = m.Section.Title

@@ -27,6 +27,29 @@ type Page struct {
 	Text     string // Markdown. Its links lead to pages of the web console.
 	Sections []Section
 	systems  string // what the page above says about it, for the search
+	kind     kind
+}
+
+// kind is a part of the manual. Search results are listed in this order.
+type kind int
+
+const (
+	guidePage kind = iota
+	connectorPage
+	referencePage
+	changelogPage
+)
+
+func kindOf(file string) kind {
+	switch top, _, _ := strings.Cut(file, "/"); top {
+	case "connectors":
+		return connectorPage
+	case "reference", "compatibility.md", "performance.md": // these two are tables to look up, too
+		return referencePage
+	case "changelog.md":
+		return changelogPage
+	}
+	return guidePage
 }
 
 // Section is a heading with the text until the next one.
@@ -55,7 +78,7 @@ var Pages = sync.OnceValue(func() []Page {
 		}
 		for _, below := range listedPages(p.file) { // a page that lists others
 			known := slices.ContainsFunc(listed, func(l listedPage) bool { return l.file == below.file })
-			if !known && path.Dir(below.file) == path.Dir(p.file) {
+			if !known && strings.HasPrefix(below.file, path.Dir(p.file)+"/") {
 				below.group = p.group
 				below.above = nameOf(p.file)
 				below.systems = below.question
@@ -112,7 +135,7 @@ func (p listedPage) page() Page {
 	}
 	text = strings.TrimSpace(text) + "\n"
 	return Page{Name: nameOf(p.file), Title: p.title, Question: p.question, Group: p.group, Above: p.above, Text: text,
-		Sections: sections(text), systems: p.systems}
+		Sections: sections(text), systems: p.systems, kind: kindOf(p.file)}
 }
 
 // read returns the text of a file, and "" for one that the program doesn't hold.

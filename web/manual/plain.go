@@ -92,7 +92,7 @@ func (w *plainWriter) flush() {
 
 // table writes each row as a list of its cells, because few tables fit into a terminal.
 func (w *plainWriter) table(header, rows []string) {
-	matching := slices.DeleteFunc(slices.Clone(rows), func(row string) bool { return !hasAny(row, w.terms) })
+	matching := slices.DeleteFunc(slices.Clone(rows), func(row string) bool { return coverage(w.terms, stemsOf(row)) == 0 })
 	if len(rows) > longTable && len(matching) > 0 && len(matching) < len(rows) {
 		w.wrap("", "The matching rows of the table:")
 		rows = matching

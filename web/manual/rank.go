@@ -5,135 +5,110 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"sync"
 )
 
-// What a term counts where it is found.
+// What each kind of evidence adds to a score, if it holds for all terms.
 const (
-	inTitle    = 1.0
-	inPage     = 0.7 // the page's title
-	inQuestion = 0.4 // what the index says about the page
-	inText     = 1.2 // at most, for many lines of a short section
-	inRowName  = 0.7 // at least, if the first cell of a table's row is the term, as code
-	byOption   = 1.0 // the text has the option that does what the term asks for
+	inTitle    = 1.3
+	inContext  = 0.8
+	inText     = 1.5 // at most, for many mentions in a short section
+	inPassage  = 1.0 // one passage has the terms that the headings lack
+	asPhrase   = 0.7 // the terms follow each other
+	wholeTitle = 1.4 // the title has no other words
 )
 
-// Factors of a score.
-const (
-	asPrefix    = 0.2 // "comma" in "command"
-	asSynonym   = 0.8
-	wholeTitle  = 0.5 // added to 1 if the title has no other words, and less if it has some
-	firstTitle  = 1.2 // the section is the page's beginning
-	specialPage = 0.7 // the changelog; a page of one system or of the reference, unless the question names it
-)
+// usualWords is the length of a typical section, without small words.
+const usualWords = 90
 
-// usualLength is the length of a typical section, in bytes.
-const usualLength = 1000
-
-// entry is a section prepared for the search. Its texts are in lower case.
-type entry struct {
-	page                             *Page
-	section                          Section
-	title, text, pageTitle, question string
-	titleWords                       int
-}
-
-var entries = sync.OnceValue(func() []entry {
-	var out []entry
-	for _, p := range Pages() {
-		for _, s := range p.Sections {
-			out = append(out, entry{page: &p, section: s, title: strings.ToLower(s.Title), text: strings.ToLower(s.text),
-				pageTitle: strings.ToLower(p.Title), question: strings.ToLower(p.Question + p.systems), titleWords: len(wordsOf(s.Title))})
-		}
-	}
-	return out
-})
-
-// hit describes how a section has a term.
-type hit struct {
-	weight           float64
-	own, title, page float64 // its presence in the section, in the section's title, and in what describes the page
-}
+// kindFactor lowers the scores of the pages that fewer readers need.
+var kindFactor = [...]float64{guidePage: 1, connectorPage: 0.85, referencePage: 0.68, changelogPage: 0.4}
 
 // candidate is a section that has some of the terms.
 type candidate struct {
 	entry
-	hits  []hit // for each term
-	score float64
+	score    float64
+	best     passage
+	complete bool // the best passage and the headings have all terms
+	defines  bool // a term is one of the codes that the section lists
 }
 
 // rank returns the sections that have a term, the best first. As in BM25, rare terms and short sections count more.
 func rank(terms []term) []candidate {
 	var found []candidate
-	sectionsWith := make([]float64, len(terms))
 	for _, e := range entries() {
-		hits := make([]hit, len(terms))
-		for i, t := range terms {
-			hits[i] = e.hitOf(t)
-			sectionsWith[i] += hits[i].own
+		if coverage(terms, e.title, e.text) == 0 {
+			continue
 		}
-		if slices.ContainsFunc(hits, func(h hit) bool { return h.own > 0 }) {
-			found = append(found, candidate{entry: e, hits: hits})
-		}
-	}
-	rarity := make([]float64, len(terms))
-	for i, n := range sectionsWith {
-		rarity[i] = math.Log(1 + float64(len(entries()))/(1+n))
-	}
-	for i := range found {
-		found[i].score = found[i].scoreWith(rarity)
+		c := candidate{entry: e, best: e.bestPassage(terms), defines: slices.ContainsFunc(terms, e.listsCode)}
+		c.complete = !slices.ContainsFunc(terms, func(t term) bool { return t.presence(e.title, e.context, c.best.stems) < asSynonym })
+		c.score = c.scoreFor(terms)
+		found = append(found, c)
 	}
 	slices.SortStableFunc(found, func(a, b candidate) int { return cmp.Compare(b.score, a.score) })
 	return found
 }
 
-func (e entry) hitOf(t term) hit {
-	var lines, text float64
-	for line := range strings.Lines(e.text) {
-		p := t.presence(line)
-		lines += p
-		text = max(text, p)
+// listsCode reports whether the term is an error code or a difference code that has its row in the section.
+func (e entry) listsCode(t term) bool {
+	if !strings.HasSuffix(e.page.Name, "-codes") || t.stems.words() < 2 {
+		return false
 	}
-	title := t.presence(e.title)
-	page := t.presence(e.pageTitle)
-	question := t.presence(e.question)
-	h := hit{own: max(title, text), title: title, page: max(page, question)}
-	if e.section.Level == 1 {
-		h.own = max(h.own, h.page)
-	}
-	half := 1 + 0.5*float64(len(e.text))/usualLength // the number of lines that earns half of inText
-	if page == 1 {                                   // the sections of a page need not repeat its subject
-		text = 1
-		lines = max(lines, half)
-	}
-	h.weight = max(inTitle*title, inPage*page, inQuestion*question) + inText*text*lines/(lines+half)
-	if strings.Contains(e.text, "\n| `"+t.word+"` |") {
-		h.weight = max(h.weight, inRowName)
-	}
-	if t.option != "" && strings.Contains(e.text, t.option) {
-		h.own = 1
-		h.weight += byOption
-	}
-	return h
+	return strings.Contains(strings.ToLower(e.section.text), "\n| `"+t.word+"` |")
 }
 
-// scoreWith returns how well the section answers the question, given the rarity of each term.
-func (c candidate) scoreWith(rarity []float64) float64 {
-	var score, covered, titled float64
-	special := c.page.Above != ""
-	for i, h := range c.hits {
-		score += rarity[i] * h.weight
-		covered += rarity[i] * max(h.own, h.page)
-		titled += h.title
-		special = special && h.page < asSynonym
+// bestPassage returns the passage that adds the most to the headings. Of equal ones, prose with more of the terms is the better excerpt.
+func (e entry) bestPassage(terms []term) passage {
+	const tieBreak = 0.01
+	best, most := passage{}, -1.0
+	for _, p := range e.passages {
+		worth := coverage(terms, e.title, e.context, p.stems)
+		if !p.code {
+			worth += tieBreak * (1 + coverage(terms, p.stems) + adjacency(terms, p.stems))
+		}
+		if worth > most {
+			best, most = p, worth
+		}
 	}
-	share := titled / float64(max(c.titleWords, len(c.hits)))
-	score *= 1 + wholeTitle*share*share
-	if c.section.Level == 1 {
-		score *= firstTitle
+	return best
+}
+
+func (c candidate) scoreFor(terms []term) float64 {
+	if c.defines {
+		return math.Inf(1)
 	}
-	if special || c.page.Name == "changelog" {
-		score *= specialPage
+	half := 0.6 + 0.8*float64(c.text.words())/usualWords // the number of mentions that earns half of inText
+	var score, titled float64
+	for _, t := range terms {
+		title, context := t.presence(c.title), t.presence(c.context)
+		mentions := t.mentions(c.text) + max(title, context) // a section need not repeat its headings
+		score += t.weight * (max(inTitle*title, inContext*context) + inText*t.presence(c.title, c.context, c.text)*mentions/(mentions+half))
+		titled += title * float64(t.stems.words())
 	}
-	return score * covered // having more of the terms outweighs a better place of a few
+	near := coverage(terms, c.title, c.context, c.best.stems)
+	score += inPassage * near * near
+	score += asPhrase * adjacency(terms, c.title+"\n"+c.text)
+	score += wholeTitle * coverage(terms, c.title) * min(1, titled/float64(max(c.title.words(), 1)))
+	return score * kindFactor[c.page.kind] * coverage(terms, c.title, c.context, c.text) // having all terms outweighs a better place of a few
+}
+
+// coverage returns how much of a question the texts have, from 0 to 1.
+func coverage(terms []term, texts ...stems) float64 {
+	sum := 0.0
+	for _, t := range terms {
+		sum += t.weight * t.presence(texts...)
+	}
+	return sum
+}
+
+// adjacency returns how much of a question stands next to the same word in the text, from 0 to 1.
+func adjacency(terms []term, text stems) float64 {
+	sum, afterPrevious := 0.0, false
+	for i, t := range terms {
+		beforeNext := i+1 < len(terms) && text.has(t.stems+terms[i+1].stems)
+		if afterPrevious || beforeNext {
+			sum += t.weight
+		}
+		afterPrevious = beforeNext
+	}
+	return sum
 }

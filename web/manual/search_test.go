@@ -1,6 +1,7 @@
 package manual
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -9,17 +10,23 @@ import (
 func TestKeywordsLeadToAUsefulSection(t *testing.T) {
 	t.Parallel()
 	for question, useful := range map[string]string{ // the beginnings of addresses
-		"decimal comma":            "load-files#decimal",
-		"firewall ports":           "install#ports",
-		"postgres cdc privileges":  "connectors-postgres-cdc#setup",
-		"schedule time zone":       "schedules#time-zone",
-		"backup cluster":           "upgrade#back",
-		"upgrade without downtime": "upgrade#upgrade upgrade#during",
-		"avro schema registry":     "connectors-kafka#avro",
-		"minio":                    "connectors-remote-files#remote-files",
-		"rename column":            "columns#rename",
-		"how do I drain a node":    "cluster#drain-a-node",
-		"telemetry":                "install#telemetry",
+		"decimal comma":             "load-files#decimal",
+		"firewall ports":            "install#ports",
+		"postgres cdc privileges":   "connectors-postgres-cdc#setup",
+		"schedule time zone":        "schedules#time-zone",
+		"backup cluster":            "upgrade#back",
+		"upgrade without downtime":  "upgrade#upgrade upgrade#during",
+		"avro schema registry":      "connectors-kafka#avro",
+		"minio":                     "connectors-remote-files#minio",
+		"rename column":             "columns#rename",
+		"how do I drain a node":     "cluster#drain-a-node",
+		"keep leading zeros":        "load-files#keep-leading-zeros",
+		"minio endpoint":            "connectors-remote-files#minio",
+		"wildcard file name column": "load-files#load-many-files",
+		"rerun after crash":         "jobs#rerun-after-a-crash",
+		"preview schema":            "load-files#preview",
+		"split output by rows":      "export#split",
+		"telemetry":                 "install#telemetry",
 	} {
 		found := Search(question, 1)
 		if len(found) == 0 {
@@ -29,6 +36,79 @@ func TestKeywordsLeadToAUsefulSection(t *testing.T) {
 		got := found[0].Page.Name + "#" + found[0].Section.Anchor
 		if !slices.ContainsFunc(strings.Fields(useful), func(want string) bool { return strings.HasPrefix(got, want) }) {
 			t.Errorf("%q leads to %s, want %s", question, got, useful)
+		}
+	}
+}
+
+func TestAListHasTheGuidesFirst(t *testing.T) {
+	t.Parallel()
+	for _, question := range []string{"timeout", "kerberos", "compression", "batch size"} {
+		list := slices.DeleteFunc(Search(question, ShortList), func(m Match) bool { return m.Wins })
+		if len(list) < 2 || !slices.IsSortedFunc(list, func(a, b Match) int { return int(a.Page.kind - b.Page.kind) }) {
+			t.Errorf("%q lists %v", question, addressesOf(list))
+		}
+	}
+}
+
+func addressesOf(found []Match) (addresses []string) {
+	for _, m := range found {
+		addresses = append(addresses, join(m.Page.Name, m.Section.Anchor))
+	}
+	return addresses
+}
+
+func TestAWinnerHasEveryWord(t *testing.T) {
+	t.Parallel()
+	for question, wins := range map[string]bool{"drain a node": true, "drain a node xyzzy": false, "table": false} {
+		if found := Search(question, ShortList); len(found) == 0 || found[0].Wins != wins {
+			t.Errorf("%q finds %v; want a winner: %t", question, addressesOf(found), wins)
+		}
+	}
+}
+
+func TestEveryCodeLeadsToItsRow(t *testing.T) {
+	t.Parallel()
+	codes := regexp.MustCompile("\n\\| `([^`]+)` \\|").FindAllStringSubmatch(read("reference/error-codes.md"), -1)
+	if len(codes) < 20 {
+		t.Fatalf("only %d codes", len(codes))
+	}
+	for _, m := range codes {
+		found := Search(m[1], 1)
+		if len(found) == 0 || !found[0].Wins || !strings.Contains(found[0].Plain(100), "\n  `"+m[1]+"`\n") {
+			t.Errorf("%s finds %v", m[1], addressesOf(found))
+		}
+	}
+}
+
+func TestFormsOfAWordShareTheirStem(t *testing.T) {
+	t.Parallel()
+	seen := map[string]bool{}
+	for _, forms := range []string{"copy copies copied copying", "migrate migrating migrations", "skip skipped", "verify verification", "zero zeros zeroes",
+		"cancel canceled cancelled", "key keys", "status statuses", "role roles", "roll rolling", "http", "https", "comma", "command"} {
+		words := strings.Fields(forms)
+		want := stem(words[0])
+		if seen[want] || slices.ContainsFunc(words, func(w string) bool { return stem(w) != want }) {
+			t.Errorf("%s have the stems %s", forms, stemsOf(forms))
+		}
+		seen[want] = true
+	}
+}
+
+func TestNoSynonymIsASmallWord(t *testing.T) {
+	t.Parallel()
+	for asked, written := range synonyms() {
+		if slices.Contains(written, "") {
+			t.Errorf("a synonym of %q matches every text", asked)
+		}
+	}
+}
+
+func TestAnExcerptShowsTheWordsWithinItsWidth(t *testing.T) {
+	t.Parallel()
+	m := Match{passage: passagesOf("This sentence is about other things. **Drain** the\n[node](x.md) before you stop it.\n")[0].text, terms: termsOf("draining")}
+	for width, want := range map[int]string{40: "Drain the node before you stop it.", 20: "Drain the node …", -1: "…"} {
+		if got := m.Excerpt(width); got != want {
+			t.Errorf("width %d: got %q, want %q", width, got, want)
 		}
 	}
 }

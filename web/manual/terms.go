@@ -1,89 +1,149 @@
 package manual
 
 import (
+	_ "embed"
+	"math"
 	"slices"
 	"strings"
+	"sync"
 )
 
-// synonyms has the words in which readers ask, and the manual's expressions for them. The words of an expression must be in one
-// line, in any order. Options and flags are in backquotes.
-var synonyms = []struct{ asked, written string }{
-	{"bad invalid malformed broken corrupt dirty rejected", "bad, rejected, `dirty.max-count`"},
-	{"skip ignore tolerate", "skip, tolerate, ignore"},
-	{"upsert deduplicate dedupe idempotent", "upsert, update key, replace row key, `--key`"},
-	{"throttle rate bandwidth", "throttle, slower, slow down, limit speed, `read_limit.rows_per_second`"},
-	{"speed tune", "faster, parallelism"},
-	{"overwrite truncate", "replace, `--replace`"},
-	{"resume continue", "resume, restore"},
-	{"cron periodic nightly hourly daily", "schedule"},
-	{"cdc replicate realtime", "cdc, follow changes, change data capture"},
-	{"delta watermark", "incremental, cursor"},
-	{"anonymize redact obfuscate pii", "mask, `--mask`"},
-	{"credentials", "password, secret"},
-	{"separator semicolon", "delimiter"},
-	{"charset mojibake garbled", "encoding"},
-	{"xlsx spreadsheet workbook worksheet", "excel, sheet"},
-	{"bastion jump", "ssh tunnel"},
-	{"notify notification", "alert"},
-	{"validate reconcile checksum", "verify"},
-	{"import ingest", "load"},
-	{"dump unload", "export"},
-	{"ssl", "tls"},
-	{"sso oidc", "single sign-on, openid"},
-	{"ram oom", "memory"},
-	{"k8s", "kubernetes, helm"},
-	{"permissions rbac", "role, privilege"},
-	{"privileges", "grant, permission"},
-	{"postgres postgresql pg", "postgres, postgresql"},
-	{"zone timezone", "timezone, time zone"},
-	{"downtime", "rolling, one node at a time"},
-	{"ddl drift", "schema change"},
-	{"uninstall", "removal, remove node"},
-}
+// What a term counts in another form than the reader's.
+const (
+	asSynonym = 0.75
+	asPrefix  = 0.5 // "checkp" in "checkpoint", while the reader is typing
+)
 
-// term is a word of a question.
-type term struct {
-	word     string     // its stem
-	synonyms [][]string // the stems of each expression that means the same
-	option   string     // the option or flag that does what the word asks for, or ""
-}
+// fewSections keeps a word that the manual hardly uses from outweighing the subject of a question.
+const fewSections = 12
 
-func termsOf(question string) []term {
-	var out []term
-	for _, word := range wordsOf(question) {
-		t := term{word: word}
-		for _, s := range synonyms {
-			if !slices.Contains(wordsOf(s.asked), word) {
-				continue
-			}
-			for expression := range strings.SplitSeq(s.written, ", ") {
-				if expression[0] == '`' {
-					t.option = strings.Trim(expression, "`")
-				} else {
-					t.synonyms = append(t.synonyms, wordsOf(expression))
+// mostTerms bounds the work for a long question.
+const mostTerms = 24
+
+//go:embed synonyms.txt
+var synonymsFile string
+
+// synonyms has the expressions that each expression also finds.
+var synonyms = sync.OnceValue(func() map[stems][]stems {
+	out := map[stems][]stems{}
+	for line := range strings.Lines(synonymsFile) {
+		if line[0] == '#' || line == "\n" {
+			continue
+		}
+		equal, _, _ := strings.Cut(line, ">")
+		for asked := range strings.SplitSeq(equal, ",") {
+			key := stemsOf(asked)
+			for written := range strings.SplitSeq(strings.Replace(line, ">", ",", 1), ",") {
+				if other := stemsOf(written); other != key {
+					out[key] = append(out[key], other)
 				}
 			}
 		}
-		out = append(out, t)
+	}
+	return out
+})
+
+// term is a word of a question, or a name such as dirty.max-count.
+type term struct {
+	word   string // in lower case
+	stems  stems
+	forms  []form  // the surest first
+	weight float64 // its share of the question; a rare term has more
+}
+
+// form is a way in which the manual may write a term.
+type form struct {
+	stems stems
+	worth float64
+}
+
+func termsOf(question string) []term {
+	terms := wordsOf(question)
+	for first := range terms {
+		var phrase stems
+		for last := first; last < len(terms); last++ {
+			phrase += terms[last].stems
+			for i := first; i <= last; i++ {
+				terms[i].addSynonyms(synonyms()[phrase])
+			}
+		}
+	}
+	total := 0.0
+	for i := range terms {
+		t := &terms[i]
+		if t.sections() == 0 {
+			t.forms = append(t.forms, form{t.stems[:len(t.stems)-1], asPrefix})
+		}
+		if n := t.sections(); n > 0 {
+			t.weight = math.Log(1 + float64(len(entries()))/(fewSections+n))
+		}
+		total += t.weight
+	}
+	if total == 0 {
+		return nil
+	}
+	for i := range terms {
+		terms[i].weight /= total
+	}
+	return terms
+}
+
+// wordsOf returns the terms of a question, without synonyms and weights. A name that the manual lacks is split into its words.
+func wordsOf(question string) []term {
+	const joiners = "_-."
+	var out []term
+	fields := strings.FieldsFunc(chinese.Replace(strings.ToLower(question)), func(r rune) bool { return separates(r) && !strings.ContainsRune(joiners, r) })
+	for _, field := range fields[:min(len(fields), 2*mostTerms)] {
+		words := strings.FieldsFunc(field, separates)
+		if len(words) > 1 && newTerm(field).sections() > 0 {
+			words = []string{strings.Trim(field, joiners)}
+		}
+		for _, word := range words {
+			if t := newTerm(word); t.stems != "" && len(out) < mostTerms {
+				out = append(out, t)
+			}
+		}
 	}
 	return out
 }
 
-// presence returns how surely a lower-case line has the term, from 0 to 1.
-func (t term) presence(line string) float64 {
-	best := presence(line, t.word)
-	for _, words := range t.synonyms {
-		all := asSynonym
-		for _, word := range words {
-			all *= presence(line, word)
-		}
-		best = max(best, all)
-	}
-	return best
+func newTerm(word string) term {
+	s := stemsOf(word)
+	return term{word: word, stems: s, forms: []form{{s, 1}}}
 }
 
-// hasAny reports whether a line has one of the terms.
-func hasAny(line string, terms []term) bool {
-	line = strings.ToLower(line)
-	return slices.ContainsFunc(terms, func(t term) bool { return t.presence(line) > 0 })
+func (t *term) addSynonyms(expressions []stems) {
+	for _, s := range expressions {
+		if !slices.ContainsFunc(t.forms, func(f form) bool { return f.stems == s }) {
+			t.forms = append(t.forms, form{s, asSynonym})
+		}
+	}
+}
+
+// presence returns how surely one of the texts has the term, from 0 to 1.
+func (t term) presence(texts ...stems) float64 {
+	for _, f := range t.forms {
+		if slices.ContainsFunc(texts, func(text stems) bool { return text.has(f.stems) }) {
+			return f.worth
+		}
+	}
+	return 0
+}
+
+// mentions returns how often a text has the term.
+func (t term) mentions(text stems) float64 {
+	sum := 0.0
+	for _, f := range t.forms {
+		sum += f.worth * float64(strings.Count(string(text), string(f.stems)))
+	}
+	return sum
+}
+
+// sections returns how many sections have the term.
+func (t term) sections() float64 {
+	sum := 0.0
+	for _, e := range entries() {
+		sum += t.presence(e.title, e.text)
+	}
+	return sum
 }
