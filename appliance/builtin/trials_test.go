@@ -128,7 +128,7 @@ sink { Console { log.print.data = false } }`,
 		`env { }
 source { FakeSource { seed = 1, row.num = 40, split.num = 4, split.read-interval = 1000, string.length = 200000, schema { table = fake, fields { id = string } } } }
 sink { Console { log.print.data = false, log.print.delay.ms = 100 } }`,
-		// A column with a meaning.
+		// A column with a meaning, which types and defaults keep.
 		`env { }
 source { FakeSource { row.num = 1, string.fake.mode = template, string.template = ["[1]"], schema { fields { doc = string } } } }
 transform { Convert { columns = [ { column = doc, type = json } ] } }

@@ -186,7 +186,7 @@ func promisesOf(s *option.Spec) plugin.Promises {
 func printOptions(t *terminal, options []option.Option, rules []option.Rule, indent string) {
 	for _, o := range options {
 		fmt.Fprintf(t.out, "%s%s (%s)\n", indent, o.Key, strings.Join(notes(&o, rules), ", "))
-		if doc := o.Description(); doc != "" {
+		if doc := o.Description() + o.CopyNote(); doc != "" {
 			fmt.Fprintln(t.out, option.Wrap(doc, indent+"    ", 120))
 		}
 		if o.PerTable { // the same options again

@@ -289,5 +289,5 @@ func (t *terminal) printCopy(text []byte, from, to jobgen.Endpoint) error {
 	if err != nil {
 		return err
 	}
-	return t.printJobFile(file)
+	return t.printJobFile(jobgen.Abbreviate(file))
 }

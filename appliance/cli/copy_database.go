@@ -16,6 +16,7 @@ import (
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/submit"
+	"seikan/engine/plan"
 	"seikan/engine/plugin"
 )
 
@@ -163,11 +164,11 @@ func resumableCopy(ctx context.Context, l *local.State, id string, file *job.Fil
 
 // copyDefinition returns what must be the same for a copy to resume. Release 0.2.0 did not ask for a snapshot, and staged
 // local files elsewhere. A resumed copy keeps the env.types with which it began. ignored are further keys of env and
-// of the sinks.
+// of the sinks. The job that --print abbreviates has the same definition.
 func copyDefinition(file *job.File, ignored ...string) []byte {
-	root := submit.Redact(file.Root).Clone()
+	root := submit.Redact(plan.WithDefaults(file).Root).Clone()
 	if env := root.Get("env"); env != nil {
-		for _, key := range append(ignored, jobgen.TypesKey) {
+		for _, key := range append(ignored, jobgen.TypesKey, plan.DefaultsKey) {
 			env.Value.Remove(key)
 		}
 	}
@@ -177,6 +178,7 @@ func copyDefinition(file *job.File, ignored ...string) []byte {
 			source.Remove(jobgen.MixedTypesKey) // the checkpoint has the columns
 			source.Remove(jobgen.JSONFieldsKey)
 			source.Remove(jobgen.GeneratedKey)
+			source.SortFields()
 		}
 	}
 	if sinks := root.Get("sink"); sinks != nil {
@@ -189,6 +191,7 @@ func copyDefinition(file *job.File, ignored ...string) []byte {
 			sink.Remove(jobgen.PrivilegesKey)
 			sink.Remove(jobgen.TriggersKey)
 			sink.Remove(plugin.RoundingOption.Key) // it comes with native types
+			sink.SortFields()
 		}
 	}
 	return conf.JSON(root)

@@ -48,10 +48,8 @@ func TestCopyPrintsItsJobFile(t *testing.T) {
 	b := newBench(t)
 	people := b.file("people.json", `[{"id":1,"home":{"city":"Osaka"}}]`)
 	r := b.run("copy", people, "sqlite:"+filepath.Join(b.dir, "shop.db")+"/people", "--key", "id", "--print")
-	r.check(t, 0, []string{"home.city as home_city", `types = "native"`}, nil)
-	if compatible := b.run("copy", people, "out.csv", "--types", "compatible", "--print"); strings.Contains(compatible.out, "types =") {
-		t.Errorf("--types compatible sets env.types:\n%s", compatible.out)
-	}
+	r.check(t, 0, []string{"home.city as home_city", `defaults = "copy"`}, nil)
+	b.run("copy", people, "out.csv", "--types", "compatible", "--print").check(t, 0, []string{`types = "compatible"`}, nil)
 	b.run("copy", people, "out.csv", "--types", "id=string").check(t, 2, nil, []string{"expected native or compatible"})
 	b.run("run", b.file("job.conf", r.out)).check(t, 0, []string{"Total Write Count         :                   1"}, nil)
 }

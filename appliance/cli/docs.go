@@ -200,6 +200,7 @@ func optionTable(b *strings.Builder, options, level []option.Option, rules []opt
 		if len(o.Choices) > 0 {
 			doc += " One of `" + strings.Join(o.Choices, "`, `") + "`."
 		}
+		doc += o.CopyNote()
 		if o.Example != "" {
 			doc += " Example: `" + o.Example + "`."
 		}

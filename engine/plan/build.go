@@ -34,7 +34,8 @@ func Build(ctx context.Context, file *job.File, common plugin.Job) (*Plan, error
 // build is Build with the present columns of the sources' tables, or with those that schemas chooses.
 func build(ctx context.Context, file *job.File, common plugin.Job, schemas *schemaReviewer) (*Plan, error) {
 	var problems conf.Diagnostics
-	env, envProblems := ParseEnv(file.Env)
+	full := WithDefaults(file)
+	env, envProblems := ParseEnv(full.Env)
 	problems = append(problems, envProblems...)
 	read := func(kind string, blocks []*conf.Node) []*node {
 		nodes := make([]*node, len(blocks))
@@ -43,9 +44,9 @@ func build(ctx context.Context, file *job.File, common plugin.Job, schemas *sche
 		}
 		return nodes
 	}
-	sources := read("source", file.Source)
-	transforms := read("transform", file.Transform)
-	sinks := read("sink", file.Sink)
+	sources := read("source", full.Source)
+	transforms := read("transform", full.Transform)
+	sinks := read("sink", full.Sink)
 	common.Streaming = env.Streaming
 	common.Env = env.Raw
 	common.Mirror = env.Mirror
@@ -91,7 +92,7 @@ func build(ctx context.Context, file *job.File, common plugin.Job, schemas *sche
 			b.checkOptions([]*node{n})
 		}
 	}
-	problems = withoutDuplicates(problems)
+	problems = withoutDuplicates(withoutUnusedDefaults(problems, file.Env))
 	if err := problems.Err(); err != nil {
 		return nil, err
 	}

@@ -19,6 +19,9 @@ var EnvSpec = &option.Spec{
 	Options: []option.Option{
 		{Key: "job.name", Group: option.Job, Main: true, Type: option.String, Default: "SeaTunnel_Job", Doc: "Name shown in lists; -n on the command line overrides it."},
 		{Key: "job.mode", Group: option.Job, Main: true, Type: option.Enum, Choices: []string{"BATCH", "STREAMING"}, Default: "BATCH", Doc: "BATCH ends when its sources are drained; STREAMING may run forever."},
+		{Key: DefaultsKey, Group: option.Job, Type: option.Enum, Choices: []string{"seatunnel", CopyDefaults}, Default: "seatunnel", Since: "0.5.0",
+			Doc: "The defaults of the options that the job does not set. copy chooses those of `seikan copy`, such as native types, exact parsing and upserts. " +
+				"It also makes change data capture a mirror, which deletes the rows that the source lacks."},
 		{Key: "parallelism", Group: option.Job, Main: true, Type: option.Int, Default: 1, Doc: "Default number of subtasks per source; values below 1 count as 1."},
 		{Key: "checkpoint.interval", Group: option.Checkpoints, Main: true, Type: option.Long, Min: 10, Max: 1 << 53, Doc: "Milliseconds between checkpoints. A BATCH job without it publishes staged rows at its end; a STREAMING job uses the engine's default."},
 		{Key: "checkpoint.timeout", Group: option.Checkpoints, Type: option.Long, Min: 10, Max: 1 << 53, Doc: "Milliseconds after which a checkpoint counts as failed."},
@@ -38,9 +41,10 @@ var EnvSpec = &option.Spec{
 		{Key: "shade.identifier", Type: option.String, Default: "default", Doc: "How secrets in this file are encrypted: default (they are not), base64 or aes.", Example: "base64"},
 		{Key: "shade.key-file", Type: option.String, Doc: "File with the key for shade.identifier = aes.", Example: "/data/shade.key"},
 		{Key: "guarantee", Group: option.Job, Type: option.Enum, Choices: []string{"strict", "best-effort"}, Default: "strict", Doc: "best-effort runs a job whose options ask for exactly-once where source and sink cannot guarantee it, with a warning."},
-		{Key: "mirror", Group: option.Job, Type: option.Bool, Default: false, Doc: "Whether change data capture keeps the target equal to the source, even if that deletes truncated rows, dropped partitions, and rows that leave a filter."},
+		{Key: MirrorKey, Group: option.Job, Type: option.Bool, Default: false, Copy: option.WhenFollowing(true),
+			Doc: "Whether change data capture keeps the target equal to the source, even if that deletes truncated rows, dropped partitions, and rows that leave a filter."},
 		{Key: "types", Group: option.Job, Type: option.Enum, Choices: []string{"compatible", "native"}, Default: "compatible",
-			Since: "0.3.0",
+			Since: "0.3.0", Copy: nativeInCopies,
 			Doc: "The types of new targets. native keeps the meaning of UUIDs, JSON and instants; " +
 				"compatible creates the types and encodings that SeaTunnel job files expect."},
 		{Key: plugin.CompatibilityKey, Group: option.Job, Type: option.Enum, Choices: []string{plugin.OwnForms, plugin.SeaTunnelForms}, Since: "0.5.0",
@@ -82,6 +86,7 @@ type Env struct {
 	MaxRows            int64 // of each source; 0 means no limit
 	BestEffort         bool
 	Mirror             bool
+	CopyDefaults       bool
 	SchemaChanges      schemachange.Policy
 	Pushdown           bool
 	NativeTypes        bool
@@ -114,9 +119,10 @@ type Dirty struct {
 	Sink     *conf.Node // if nil, rejected rows are only counted and logged
 }
 
-// ParseEnv reads the env block. Like SeaTunnel, it accepts unknown keys.
+// ParseEnv reads the env block. Like SeaTunnel, it accepts unknown keys. The default of Mirror depends on the plugins, so a
+// caller that needs it passes the block of WithDefaults.
 func ParseEnv(v *conf.Node) (Env, conf.Diagnostics) {
-	o, problems := EnvSpec.Parse(v)
+	o, problems := EnvSpec.Parse(WithDefaults(&job.File{Env: v}).Env)
 	kept := problems[:0]
 	for _, p := range problems {
 		unknownKey := p.Code == "CFG-012" && p.Label == option.Ignored // a misspelled key has another label
@@ -142,7 +148,8 @@ func ParseEnv(v *conf.Node) (Env, conf.Diagnostics) {
 		BytesPerSecond:     o.Int("read_limit.bytes_per_second"),
 		MaxRows:            o.Int(MaxRowsKey),
 		BestEffort:         o.String("guarantee") == "best-effort",
-		Mirror:             o.Bool("mirror"),
+		Mirror:             o.Bool(MirrorKey),
+		CopyDefaults:       o.String(DefaultsKey) == CopyDefaults,
 		SchemaChanges:      schemachange.Policy(o.String(schemachange.Key)),
 		NativeTypes:        o.String("types") == "native",
 		Compatibility:      plugin.Compatibility{Forms: o.String(plugin.CompatibilityKey)},

@@ -56,6 +56,7 @@ func (o Output) Open(ctx context.Context, file *job.File, common plugin.Job) (pl
 	if o.Sink >= len(file.Sink) {
 		return nil, fmt.Errorf("the job has no sink %d", o.Sink)
 	}
+	file = WithDefaults(file)
 	env, problems := ParseEnv(file.Env)
 	common.Streaming = env.Streaming
 	common.Env = env.Raw

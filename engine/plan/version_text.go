@@ -16,6 +16,7 @@ import (
 // stands in for change.Compare if the older file has no Version, and does not tell which tables differ. Addresses are left out,
 // because they may be sealed.
 func (p *Plan) WriteAlike(a, b *job.File) bool {
+	a, b = WithDefaults(a), WithDefaults(b)
 	sameTransform, sameSink := p.blockComparers()
 	return slices.EqualFunc(a.Transform, b.Transform, sameTransform) && slices.EqualFunc(a.Sink, b.Sink, sameSink)
 }
@@ -23,7 +24,7 @@ func (p *Plan) WriteAlike(a, b *job.File) bool {
 // Edited reports whether the stored file of an earlier run lacks the source, a transform or a sink of a pipeline, as the
 // plan's file has them. Like WriteAlike, it stands in for change.Compare. A variable matches any earlier value.
 func (p *Plan) Edited(pipeline *Pipeline, stored *job.File) bool {
-	earlier, present := withoutSecrets(stored), withoutSecrets(p.file)
+	earlier, present := withoutSecrets(WithDefaults(stored)), withoutSecrets(WithDefaults(p.file))
 	sameTransform, sameSink := p.blockComparers()
 	spec := pipeline.Source.Factory.Spec
 	sources := map[string]*option.Spec{strings.ToLower(spec.Name): spec}
@@ -97,12 +98,7 @@ func (p *Plan) blockComparers() (sameTransform, sameSink func(a, b *conf.Node) b
 
 // sameBlocks returns a function that compares two blocks of plugins by their definitions. specs are by name in lower case.
 func sameBlocks(specs map[string]*option.Spec, define func(*option.Spec, *conf.Node) definition) func(a, b *conf.Node) bool {
-	nameOf := func(block *conf.Node) string {
-		if f := block.Lookup("plugin_name"); f != nil {
-			return strings.ToLower(f.Value.Text)
-		}
-		return ""
-	}
+	nameOf := func(block *conf.Node) string { return strings.ToLower(pluginOf(block)) }
 	return func(a, b *conf.Node) bool {
 		spec := specs[nameOf(b)]
 		if nameOf(a) != nameOf(b) || spec == nil {

@@ -8,6 +8,7 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/upload"
+	"seikan/engine/plan"
 	"seikan/engine/record/infer"
 )
 
@@ -90,7 +91,8 @@ func (a *API) draftJob(c *Call) error {
 	g := request.Guided
 	return a.atConnections(c, []string{g.Source, g.Target}, func(ctx context.Context, places []jobgen.Endpoint) (any, error) {
 		if admit := a.b.Control().Services().Connections.Admit; admit != nil {
-			g.Compatible = admit(ctx, []option.Addition{jobgen.TypesOption()}) != nil
+			g.Compatible = admit(ctx, []option.Addition{jobgen.EnvOption(jobgen.TypesKey)}) != nil
+			g.Explicit = admit(ctx, []option.Addition{jobgen.EnvOption(plan.DefaultsKey)}) != nil
 		}
 		text, err := g.Text(ctx, places[0], places[1])
 		return Draft{JobFile: JobFile{Text: text, Format: "hocon"}, KeptRows: places[1].KeptRows()}, err

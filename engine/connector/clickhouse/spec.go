@@ -51,7 +51,8 @@ const routed = "a Distributed table routes rows by its own sharding key."
 var writeOptions = append([]option.Option{
 	{Key: "table", Group: option.Table, Main: true, Doc: "Table to write. Default: the name of the source table."},
 	{Key: "primary_key", Group: option.Table, Main: true, Doc: "Columns by which updates and deletes find their row, separated by commas. Default in streaming jobs: the source's primary key."},
-	{Key: "support_upsert", Group: option.Writing, Type: option.Bool, Doc: "Whether an insert replaces the row with its key. Default: true for CDC sources, except after RowKindExtractor."},
+	{Key: "support_upsert", Group: option.Writing, Type: option.Bool, Copy: option.InBatch(true),
+		Doc: "Whether an insert replaces the row with its key. Default: true for CDC sources, except after RowKindExtractor."},
 	{Key: "bulk_size", Group: option.Writing, Type: option.Int, Default: int64(maxRows), Min: 1, Max: math.MaxInt32, Doc: "Rows after which an insert is sent. It is also sent at 32 MiB."},
 	{Key: "is_exactly_once", Group: option.Writing, Type: option.Bool, Doc: "Whether appended rows go through the ledger. Default: where the tables and the source allow it."},
 	{Key: "ledger_table", Group: option.Writing, Default: "seikan_ledger", Doc: "Name of the ledger. For replicated tables, setting it confirms that all requests reach the same server."},

@@ -42,10 +42,12 @@ var indexOptions = []option.Option{
 var writeOptions = []option.Option{
 	{Key: "index", Group: option.Table, Main: true, Placeholders: []string{option.AnyColumn}, Doc: "Index to write to, in lower case. `${name}` is the value of a column."},
 	{Key: "index_type", Group: option.Table, NoEffect: "version 7 removed mapping types."},
-	{Key: "primary_keys", Group: option.Table, Main: true, Type: option.List,
+	{Key: "primary_keys", Group: option.Table, Main: true, Type: option.List, Copy: option.InBatch([]string{tableKey}).Except(setsExclusive),
 		Doc: "Columns that make up the document's ID. Default: the column `_id`, the key of captured changes, or else a generated ID."},
 	{Key: "key_delimiter", Group: option.Table, Default: "_", Doc: "Separator between the parts of an ID."},
-	{Key: "write_mode", Group: option.Writing, Type: option.Enum, Default: "merge", Choices: []string{"merge", "replace"}, Doc: "Whether a row is merged into the document with its ID, or replaces it, which is faster."},
+	{Key: "write_mode", Group: option.Writing, Type: option.Enum, Default: "merge", Choices: []string{"merge", "replace"},
+		Copy: option.InBatch("replace").Except(setsExclusive),
+		Doc:  "Whether a row is merged into the document with its ID, or replaces it, which is faster."},
 	{Key: "max_batch_size", Group: option.Writing, Type: option.Int, Default: int64(4096), Min: 1, Max: 1 << 20, Doc: "Documents per bulk request."},
 	{Key: "max_retry_count", Group: option.Errors, Type: option.Int, Min: 0, Max: math.MaxInt32, Doc: "Retries of a bulk request. Default: retry for a minute."},
 	{Key: "vectorization_fields", Group: option.Data, Type: option.List, NoEffect: "FLOAT_VECTOR columns are always written as vectors."},
@@ -86,6 +88,9 @@ func parseURL(text string) (plugin.Location, error) {
 	options.Put("hosts", []string{cmp.Or(protocol, "http") + "://" + net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "9200"))})
 	return plugin.Location{Options: options, Table: strings.Trim(u.Path, "/")}, nil
 }
+
+// setsExclusive reports whether a block is like that of the copy of a database, which names neither a key nor a write_mode.
+func setsExclusive(s option.Scope) bool { return s.Sets(bulk.ExclusiveOption.Key) }
 
 // tableKey is replaced by the primary key of a table, and remains if the table has none.
 const tableKey = "${primary_key}"

@@ -53,8 +53,8 @@ var readOptions = []option.Option{
 
 var writeOptions = []option.Option{
 	{Key: "primary-key", Aliases: []string{"upsert-key"}, Group: option.Table, Main: true, Type: option.List, Doc: "Fields that identify a document. Default: the primary key of the rows, or else the column `_id`."},
-	{Key: "upsert-enable", Group: option.Writing, Main: true, Type: option.Bool, Default: false, Doc: "Whether an insert overwrites the document with its key. Change data capture always does."},
-	{Key: "write_mode", Group: option.Writing, Type: option.Enum, Choices: []string{"merge", "replace", replaceWhole}, Doc: "Whether an upsert keeps the document's other fields. `replace_whole` replaces only if the rows are whole documents from MongoDB. Default: that for change data capture, or else `merge`."},
+	{Key: "upsert-enable", Copy: upsertsInCopies, Group: option.Writing, Main: true, Type: option.Bool, Default: false, Doc: "Whether an insert overwrites the document with its key. Change data capture always does."},
+	{Key: "write_mode", Copy: replacesInCopies, Group: option.Writing, Type: option.Enum, Choices: []string{"merge", "replace", replaceWhole}, Doc: "Whether an upsert keeps the document's other fields. `replace_whole` replaces only if the rows are whole documents from MongoDB. Default: that for change data capture, or else `merge`."},
 	{Key: "timestamp_as", Group: option.Data, Type: option.Enum, Default: string(document.ExactDates), Choices: []string{string(document.ExactDates), string(document.TruncatedDates), string(document.Strings)},
 		Doc: "How to write timestamps. A BSON date has milliseconds, so `date` rejects a row with more digits."},
 	{Key: "buffer-flush.max-rows", Group: option.Writing, Type: option.Int, Default: int64(1000), Min: -1, Max: math.MaxInt32, Doc: "Documents per bulk request."},
@@ -67,6 +67,7 @@ var writeOptions = []option.Option{
 	bulk.ReplicaOption,
 	savemode.SchemaOption(),
 	savemode.DataOption(),
+	roundingOption(),
 }
 
 func init() {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/savemode"
@@ -68,4 +69,20 @@ func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 		block.Put("data_save_mode", savemode.DropData)
 	}
 	return block, nil
+}
+
+// The choices of copyOptions that do not depend on the source's key.
+var (
+	upsertsInCopies = &option.CopyDefault{Value: true, Where: "in a batch job that names a `primary-key`", Applies: func(s option.Scope) bool {
+		return s.Batch && s.Sets("primary-key") && !strings.Contains(string(conf.JSON(s.Block)), "${primary_key}")
+	}}
+	replacesInCopies = &option.CopyDefault{Value: replaceWhole, Where: "with `upsert-enable`",
+		Applies: func(s option.Scope) bool { return s.Is("upsert-enable", "true") }}
+)
+
+func roundingOption() option.Option {
+	o := plugin.RoundingOption
+	o.Copy = &option.CopyDefault{Value: plugin.RoundAllow, Where: "with native types",
+		Applies: func(s option.Scope) bool { return option.Scope{Block: s.Env}.Is("types", "native") }}
+	return o
 }

@@ -30,7 +30,7 @@ var sourceOptions = []option.Option{
 	mongodb.SchemaOption,
 	{Key: "tables_configs", Group: option.Data, Type: option.Objects, Doc: "Per-table options.", Rules: []option.Rule{option.Required("schema")}, Fields: []option.Option{
 		{Key: "schema", Main: true, Type: option.Schema, Doc: "Fields of the collection that its `table` names as `database.collection`."}}},
-	{Key: schemaChanges, Group: option.Reading, Since: "0.3.0", Type: option.Bool, Default: false,
+	{Key: schemaChanges, Group: option.Reading, Since: "0.3.0", Type: option.Bool, Default: false, Copy: cdc.EvolvesInCopies,
 		Doc: "Whether new fields become columns and columns of numbers are widened, in collections without a schema."},
 	{Key: "startup.mode", Group: option.Reading, Main: true, Type: option.Enum, Choices: []string{initial, latest, timestamp}, Default: initial, Doc: "`initial` copies the collections first. `latest` starts with the next change, and `timestamp` at `startup.timestamp`."},
 	{Key: "startup.timestamp", Group: option.Reading, Type: option.Long, Min: 1000, Max: math.MaxUint32 * 1000, OnlyWith: "startup.mode = timestamp", Doc: "Milliseconds since 1970. The change stream starts at the beginning of that second."},

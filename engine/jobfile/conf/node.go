@@ -174,3 +174,8 @@ func (v *Node) Put(key string, value any) { v.Set(key, Pos{}, Entry(key, value).
 func (v *Node) Remove(key string) {
 	v.Fields = slices.DeleteFunc(v.Fields, func(f *Field) bool { return f.Key == key })
 }
+
+// SortFields orders the fields of an object by their keys. Nested objects keep their order, which may be that of columns.
+func (v *Node) SortFields() {
+	slices.SortFunc(v.Fields, func(a, b *Field) int { return strings.Compare(a.Key, b.Key) })
+}

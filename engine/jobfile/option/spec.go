@@ -80,6 +80,8 @@ type Option struct {
 	// Defines is the aspect of a target's contents that the option decides. A job whose option changes copies the affected tables
 	// again. If Defines is "", the planner goes by the option's name and group; see engine/plan/aspects.go.
 	Defines change.Aspect
+	// Copy takes the place of Default in a job with env.defaults = copy; nil for most options.
+	Copy *CopyDefault `json:"-"`
 }
 
 // The groups of options.

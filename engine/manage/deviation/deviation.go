@@ -52,7 +52,7 @@ func InPlan(p *plan.Plan) []Finding { return find(plannedSteps(p), List) }
 func InFile(f *job.File, installation plugin.Compatibility) []Finding {
 	env, _ := plan.ParseEnv(f.Env) // the caller reports its problems
 	installation.Forms = cmp.Or(env.Compatibility.Forms, installation.Forms)
-	return find(writtenSteps(f, machineOf(installation)), List)
+	return find(writtenSteps(plan.WithDefaults(f), machineOf(installation)), List)
 }
 
 func find(steps []step, entries []Entry) (found []Finding) {

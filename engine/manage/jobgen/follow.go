@@ -101,7 +101,7 @@ func (d Database) followTree() (*conf.Node, error) {
 	}
 	apply(source, tunnelOptions(d.From.Options.Fields))
 	if d.Keyless {
-		source.Put("keyless-tables", conf.TextAt(conf.Pos{}, "follow"))
+		source.Put(keylessKey, conf.TextAt(conf.Pos{}, "follow"))
 	}
 	if d.copiesGenerated() {
 		source.Put(GeneratedKey, conf.TextAt(conf.Pos{}, copyGenerated))

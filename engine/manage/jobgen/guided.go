@@ -47,6 +47,8 @@ type Guided struct {
 	Columns map[string]TableChoice `json:"columns,omitempty"`
 	// Compatible leaves out env.types, env.schema-changes and triggers, for a cluster with a node that does not know them.
 	Compatible bool `json:"-"`
+	// Explicit spells out the options that env.defaults would imply, for a cluster with a node that does not know it.
+	Explicit bool `json:"-"`
 }
 
 // Uploaded returns the place of an uploaded file, or false for another path.
@@ -99,7 +101,11 @@ func (g Guided) Text(ctx context.Context, from, to Endpoint) (string, error) {
 	if err != nil {
 		return "", forWizard(err)
 	}
-	return WithConnections(text, from, to)
+	file, err := WithConnections(text, from, to)
+	if err != nil || g.Explicit {
+		return file, err
+	}
+	return Abbreviate(file), nil
 }
 
 // withSettings returns the places with the options that the choices set directly.

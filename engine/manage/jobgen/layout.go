@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -13,12 +14,13 @@ import (
 // layout is what a job file decides besides its choices. With it, the options that some choices stand for are known without
 // connecting anywhere.
 type layout struct {
-	single   bool              // the source has one table and no list of tables
-	native   bool              // env.types is native
-	form     string            // see naming
-	database string            // the option of a MongoDB source
-	spelling map[string]string // of the tables in the file, by their names in Guided
-	omitted  record.TablePath  // what the file writes before a table, and Guided leaves out
+	single      bool              // the source has one table and no list of tables
+	native      bool              // env.types is native
+	abbreviated bool              // env.defaults is copy
+	form        string            // see naming
+	database    string            // the option of a MongoDB source
+	spelling    map[string]string // of the tables in the file, by their names in Guided
+	omitted     record.TablePath  // what the file writes before a table, and Guided leaves out
 }
 
 // blocks are the options that some choices stand for.
@@ -37,6 +39,9 @@ func (l layout) generate(g Guided, from, to Endpoint) (blocks, error) {
 	b, steps, err := generate(g, from, to)
 	if err != nil {
 		return b, err
+	}
+	if l.abbreviated { // the implied options stay, because the file may spell them out
+		addDefaultsLine(&job.File{Env: b.env, Source: []*conf.Node{b.source}, Sink: []*conf.Node{b.sink}})
 	}
 	from.refer("source", b.source)
 	to.refer("sink", b.sink)

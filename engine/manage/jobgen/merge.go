@@ -13,7 +13,7 @@ import (
 var statedKeys = []string{saveModeKey, "file_format_type"}
 
 // merge changes an object of the file where the options of the old and the new choices differ. Custom options stay as they
-// are, and so does the absence of an option that New job would have written.
+// are, and so does the absence of an option that New job would have written, unless env.defaults implies it.
 func (f *openFile) merge(object, old, next *conf.Node) {
 	for _, was := range old.Fields {
 		holder, field := locate(object, was.Key)
@@ -28,7 +28,7 @@ func (f *openFile) merge(object, old, next *conf.Node) {
 		case confedit.Equal(was, wanted.Value) || f.kept[field]:
 		case field != nil:
 			field.Value = f.merged(field.Value, was, wanted.Value)
-		case was == nil || slices.Contains(statedKeys, wanted.Key):
+		case was == nil || slices.Contains(statedKeys, wanted.Key) || f.effective[object].Lookup(wanted.Key) != nil:
 			object.Fields = append(object.Fields, wanted)
 		}
 	}

@@ -66,7 +66,7 @@ func (d Database) followNewTables(source *conf.Node, wildcards, skipped []string
 	source.Remove("table-names")
 	source.Put(patternKey, strings.Join(append(chosen, wildcards...), "|"))
 	source.Put(excludePatternKey, strings.Join(append(skipped, ownTablesPattern), "|"))
-	source.Put("keyless-tables", "append") // the default with table-names
+	source.Put(keylessKey, keylessIfListed)
 }
 
 // fullPath returns the path of a table with its database and schema.

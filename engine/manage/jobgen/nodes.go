@@ -15,7 +15,11 @@ const (
 	maxRejectedKey = "dirty.max-count"
 	retriesKey     = "job.retry.times"
 	rateLimitKey   = "read_limit.rows_per_second"
+	keylessKey     = "keyless-tables"
 )
+
+// keylessIfListed is the default of keylessKey for a source with table-names.
+const keylessIfListed = "append"
 
 // valueOf returns the value of an option, or nil.
 func valueOf(block *conf.Node, key string) *conf.Node {

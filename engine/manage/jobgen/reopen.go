@@ -34,6 +34,8 @@ type openFile struct {
 	from, to  Endpoint
 	choices   Guided
 	generated blocks // for choices
+	// effective has env, the source and the sinks with the options that env.defaults implies.
+	effective map[*conf.Node]*conf.Node
 
 	steps  map[string]*conf.Node // the transforms that have choices, by plugin
 	chosen map[*conf.Field]bool  // the options from which choices were read
@@ -76,6 +78,7 @@ func open(text string, places Places) (*openFile, error) {
 		return nil, err
 	}
 	f.lock("source", "follow", "encoding", "delimiter")
+	f.readDefaults()
 	f.readEnv()
 	if err := f.readSource(); err != nil {
 		return nil, err
@@ -162,7 +165,8 @@ func (t TableChoice) isZero() bool {
 
 func (f *openFile) readEnv() {
 	f.choices.Name = f.read(f.env, "job.name")
-	f.native = strings.EqualFold(f.read(f.env, TypesKey), NativeTypes)
+	f.read(f.env, TypesKey)
+	f.native = isNative(f.effective[f.env].Fields)
 	switch policy := schemachange.Policy(strings.ToLower(textOf(f.env, schemachange.Key))); policy {
 	case "", schemachange.Apply, schemachange.Ask, schemachange.Ignore:
 		f.read(f.env, schemachange.Key)

@@ -51,7 +51,8 @@ func (f *openFile) readExisting() {
 	if recreates {
 		f.choices.Existing = replaceRows
 	}
-	mirrors := f.env.Get("mirror") != nil && !strings.EqualFold(textOf(f.env, "mirror"), "false")
+	env := f.effective[f.env]
+	mirrors := env.Get("mirror") != nil && !strings.EqualFold(textOf(env, "mirror"), "false")
 	if recreates || (mirrors && (!f.choices.Follow || f.choices.Existing != replaceRows)) {
 		f.lock("existing")
 	}

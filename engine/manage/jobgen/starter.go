@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 )
@@ -24,10 +25,17 @@ func WriteStarter(w io.Writer, specs []*option.Spec, known map[string]*conf.Node
 	f.open("env")
 	f.line(`job.name = "my_job"`)
 	f.line(`job.mode = "BATCH"`)
+	f.line(`defaults = "copy"`)
 	f.line("parallelism = 1")
+	env := conf.ObjectOf(plan.DefaultsKey, plan.CopyDefaults)
+	if plan.IsCapture(specs[0].Name) { // deleting rows is for the user to choose
+		env.Put(plan.MirrorKey, false)
+	}
+	implied := impliedDefaults(env, specs, known)
+	f.implied = implied["env"]
 	for i := range plan.EnvSpec.Options {
-		if o := &plan.EnvSpec.Options[i]; !slices.Contains([]string{"job.name", "job.mode", "parallelism"}, o.Key) {
-			f.option(o, nil, false)
+		if o := &plan.EnvSpec.Options[i]; !slices.Contains([]string{"job.name", "job.mode", plan.DefaultsKey, "parallelism"}, o.Key) {
+			f.option(o, env.Get(o.Key), false)
 		}
 	}
 	f.close()
@@ -44,6 +52,7 @@ func WriteStarter(w io.Writer, specs []*option.Spec, known map[string]*conf.Node
 		}
 		f.line("# " + s.Summary)
 		f.open(s.Name)
+		f.implied = implied[s.Kind]
 		if i > 0 {
 			f.line("plugin_input = " + strconv.Quote(edge(i-1)))
 		}
@@ -62,10 +71,26 @@ func WriteStarter(w io.Writer, specs []*option.Spec, known map[string]*conf.Node
 	return err
 }
 
+// impliedDefaults returns the env, the source and the sink of a starter, with the options that env.defaults gives them.
+func impliedDefaults(env *conf.Node, specs []*option.Spec, known map[string]*conf.Node) map[string]*conf.Node {
+	blocks := make([]*conf.Node, len(specs))
+	for i, s := range specs {
+		blocks[i] = exampleOf(s)
+		if known[s.Name] != nil && s.Kind != "sink" {
+			blocks[i] = known[s.Name].Clone()
+		}
+		blocks[i].Put(nameKey, s.Name)
+	}
+	last := len(blocks) - 1
+	full := plan.WithDefaults(&job.File{Env: env, Source: blocks[:1], Transform: blocks[1:last], Sink: blocks[last:]})
+	return map[string]*conf.Node{"env": full.Env, "source": full.Source[0], "sink": full.Sink[0]}
+}
+
 // starter writes a job file.
 type starter struct {
 	strings.Builder
-	indent string
+	indent  string
+	implied *conf.Node // see impliedDefaults; for the current block
 }
 
 func (f *starter) line(text string) {
@@ -120,6 +145,7 @@ func (f *starter) option(o *option.Option, example *conf.Field, needed bool) {
 	if o.Type == option.Enum {
 		doc += " One of " + strings.Join(o.Choices, ", ") + "."
 	}
+	doc += o.CopyNote()
 	if needed {
 		doc = fillIn + ". " + doc
 	}
@@ -133,6 +159,8 @@ func (f *starter) option(o *option.Option, example *conf.Field, needed bool) {
 		f.line(strings.ReplaceAll(text, "\n", "\n"+f.indent))
 	case needed:
 		f.line(o.Key + " = " + valueText(o))
+	case o.Copy != nil && f.implied.Get(o.Key) != nil:
+		f.line("# " + o.Key + " = " + valueText(&option.Option{Default: o.Copy.Value}))
 	case o.Default == nil && o.Example == "" && len(o.Fields) == 0:
 		f.line("# " + o.Key + " = <" + o.Type.String() + ">")
 	default:

@@ -18,9 +18,9 @@ const (
 	CompatibleTypes = "compatible"
 )
 
-// TypesOption returns TypesKey as an option that a cluster may not know yet.
-func TypesOption() option.Addition {
-	return option.Addition{Key: TypesKey, Owner: "env", Since: plan.EnvSpec.Find(TypesKey).Since}
+// EnvOption returns a key of env as an option that a cluster may not know yet.
+func EnvOption(key string) option.Addition {
+	return option.Addition{Key: key, Owner: "env", Since: plan.EnvSpec.Find(key).Since}
 }
 
 // ChooseTypes applies a value of --types to Env. A TypesKey that the user has set takes precedence. Standard output keeps

@@ -86,7 +86,7 @@ func (v *Service) verifyByDefault(ctx context.Context, s *state.SavedJob, run st
 
 // isComparableMirror reports whether a job mirrors the changes of a database into sinks that can be read.
 func isComparableMirror(file *job.File) bool {
-	env, _ := plan.ParseEnv(file.Env) // the plan has reported the problems
+	env, _ := plan.ParseEnv(plan.WithDefaults(file).Env) // the plan has reported the problems
 	nameOf := func(block *conf.Node) string { return block.Get("plugin_name").Value.Text }
 	for _, block := range file.Source {
 		if factory, found := plugin.FindSource(nameOf(block)); !found || !strings.HasSuffix(factory.Spec.Name, "-CDC") {

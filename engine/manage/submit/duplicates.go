@@ -43,6 +43,7 @@ func AddsAgain(
 	if err != nil {
 		return "", err
 	}
+	file = plan.WithDefaults(file)
 	runs, err := jobs.SameJob(ctx, name, path, earlierRuns)
 	for _, r := range runs {
 		rows := rowsWritten(r)
@@ -59,6 +60,7 @@ func AddsAgain(
 			err = errors.Join(err, parseErr)
 			continue
 		}
+		before = plan.WithDefaults(before)
 		if samePlugins(before.Source, file.Source) && samePlugins(before.Sink, file.Sink) {
 			return addsAgainWarning(file, rows, earlier.Finished), nil
 		}
@@ -78,7 +80,13 @@ func rowsWritten(r state.Job) int64 {
 // samePlugins compares plugins with their options, except for secrets.
 func samePlugins(a, b []*conf.Node) bool { return slices.EqualFunc(a, b, samePlugin) }
 
-func samePlugin(a, b *conf.Node) bool { return bytes.Equal(conf.JSON(Redact(a)), conf.JSON(Redact(b))) }
+func samePlugin(a, b *conf.Node) bool { return bytes.Equal(sortedOptions(a), sortedOptions(b)) }
+
+func sortedOptions(block *conf.Node) []byte {
+	sorted := Redact(block).Clone()
+	sorted.SortFields()
+	return conf.JSON(sorted)
+}
 
 // The lines of advice in the warning of AddsAgain.
 var (

@@ -8,6 +8,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
+	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/runtime/master"
 )
@@ -97,7 +98,7 @@ func (t Target) String() string { return strings.TrimSpace(t.Plugin + " " + t.Na
 // options such as primary_keys = ["${primary_key}"], the tables of the source decide whether rows are overwritten by
 // their key, and a target may not have let the job keep a ledger.
 func (r *Restore) addRewrittenSinks(file *job.File, progress priorProgress, last *master.PlanSummary) {
-	for _, block := range file.Sink {
+	for _, block := range plan.WithDefaults(file).Sink {
 		factory, ok := plugin.FindSink(pluginName(block))
 		if !ok {
 			continue

@@ -10,6 +10,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
+	"seikan/engine/plan"
 )
 
 // allCheckpoints is more than any job has. All are needed, because aborted ones may be newer than the last completed
@@ -196,6 +197,7 @@ func CheckVariables(file *job.File, stored string) error {
 // compareFiles returns which parts of the saved state have no place in a changed job file. Pipelines are identified by the
 // position of their source, writers and commits by the position of their sink.
 func compareFiles(before, after *job.File) (misfits, notes []string) {
+	before, after = plan.WithDefaults(before), plan.WithDefaults(after)
 	misfits, notes = compareBlocks("source", "its saved position", before.Source, after.Source)
 	sinkMisfits, sinkNotes := compareBlocks("sink", "its saved writer state and commits", before.Sink, after.Sink)
 	return append(misfits, sinkMisfits...), append(notes, sinkNotes...)

@@ -28,9 +28,11 @@ var (
 	DateFormatOption = option.Option{Key: "date_format", Type: option.String, Default: dateFormats[0], Choices: dateFormats,
 		Doc: "How to write DATE."}
 	DateTimeFormatOption = option.Option{Key: "datetime_format", Type: option.String, Default: dateTimeFormats[0], Choices: dateTimeFormats,
-		Doc: "How to write TIMESTAMP. Fractional digits beyond the pattern are truncated; the format that ends in `.#` keeps all of them. json and xml: ISO 8601 by default."}
+		Copy: option.ForFormats(ExactDateTime, "csv", "text"),
+		Doc:  "How to write TIMESTAMP. Fractional digits beyond the pattern are truncated; the format that ends in `.#` keeps all of them. json and xml: ISO 8601 by default."}
 	TimeFormatOption = option.Option{Key: "time_format", Type: option.String, Default: timeFormats[0], Choices: timeFormats,
-		Doc: "How to write TIME. Fractional digits beyond the pattern are truncated; the format that ends in `.#` keeps all of them. json and xml: all digits by default."}
+		Copy: option.ForFormats(ExactTime, "csv", "text"),
+		Doc:  "How to write TIME. Fractional digits beyond the pattern are truncated; the format that ends in `.#` keeps all of them. json and xml: all digits by default."}
 )
 
 // FormatOptions returns these three options, for sinks.
@@ -45,6 +47,7 @@ func SourceFormatOptions() []option.Option { return append(valueOptions(), Colum
 func valueOptions() []option.Option {
 	out := FormatOptions()
 	for i := range out {
+		out[i].Copy = nil
 		out[i].Doc = "Java pattern of values that are not written in one of these formats, which are recognized without it, such as `dd.MM.yyyy`."
 	}
 	return append(out, DecimalSeparatorOption, ThousandsSeparatorOption, TrueValuesOption, FalseValuesOption, StrictnessOption)

@@ -23,8 +23,14 @@ const (
 
 // StrictnessOption selects the Strictness of a source.
 var StrictnessOption = option.Option{Key: "strictness", Type: option.Enum, Default: "LENIENT", Choices: []string{"LENIENT", "EXACT", "LITERAL"},
+	Copy: &option.CopyDefault{Value: "EXACT", Where: "for csv, text, json, xml and excel", Applies: parsesColumns},
 	Doc: "EXACT rejects a row that would lose something: a leading zero, digits of a number or of a second, or a csv or json field that the schema lacks. " +
 		"LITERAL also rejects other spellings of a value, such as 1.50 in a double column, or a JSON number in a string column. With both, instants in parquet files are TIMESTAMP_TZ."}
+
+// parsesColumns reports whether a source converts texts or cells to the types of columns. A workbook needs no schema for that.
+func parsesColumns(s option.Scope) bool {
+	return s.HasFormat("excel") || (s.HasFormat("csv", "text", "json", "xml") && s.Sets("schema.fields", "schema.columns"))
+}
 
 // String returns the value of StrictnessOption.
 func (s Strictness) String() string { return StrictnessOption.Choices[s] }

@@ -1,6 +1,7 @@
 package cdc
 
 import (
+	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/option"
 )
 
@@ -22,10 +23,10 @@ var Options = []option.Option{
 		{Key: "table", Doc: "Name of the table, as in `table-names`."},
 		{Key: "primaryKeys", Type: option.List, Doc: "Columns that identify a row, in place of the primary key."},
 	}},
-	{Key: "schema-changes.enabled", Group: option.Reading, Type: option.Bool, Default: false, Doc: "Whether the target follows when columns of a table are added, dropped, renamed or changed to another type. The same as `schema-changes.policy = evolve`."},
+	{Key: "schema-changes.enabled", Copy: EvolvesInCopies, Group: option.Reading, Type: option.Bool, Default: false, Doc: "Whether the target follows when columns of a table are added, dropped, renamed or changed to another type. The same as `schema-changes.policy = evolve`."},
 	{Key: "schema-changes.policy", Group: option.Reading, Type: option.Enum, Choices: []string{string(Evolve), string(Discard), string(Freeze), string(Pause)}, Doc: "What to do when the columns of a table change. `evolve` changes the target as well. With `discard`, the target keeps its columns: new ones are not copied. With `freeze`, the job fails. With `pause`, it waits until it is restored with another policy. The default is `discard`, or `evolve` if `schema-changes.enabled` is set."},
 	{Key: bulkChanges, Group: option.Reading, Type: option.Enum, Choices: []string{"report", "ignore"}, Default: "report", Doc: "What to do about TRUNCATE, dropped or attached partitions and swapped tables in a job without `mirror`. `report` marks the table as out of sync. `ignore` says that the target is meant to keep its rows."},
-	{Key: keylessTables, Group: option.Table, Type: option.Enum, Choices: []string{"follow", "append", "reject"}, Doc: "What to do with a table without a primary key. `follow` matches its rows by a unique index or by all columns, or else copies it at the cutover. `append` copies its rows and inserts; an update or a delete puts it out of sync. The default is `append`, but `reject` with `table-pattern`."},
+	{Key: keylessTables, Copy: option.WhenFollowing("follow"), Group: option.Table, Type: option.Enum, Choices: []string{"follow", "append", "reject"}, Doc: "What to do with a table without a primary key. `follow` matches its rows by a unique index or by all columns, or else copies it at the cutover. `append` copies its rows and inserts; an update or a delete puts it out of sync. The default is `append`, but `reject` with `table-pattern`."},
 	{Key: "format", Group: option.Reading, Type: option.Enum, Choices: []string{"default", debeziumJSON}, Default: "default", Doc: "With `compatible_debezium_json`, each change is a row with the columns topic, key and value, as Debezium would write it to Kafka."},
 	{Key: "snapshot.split.size", Group: option.Reading, Type: option.Int, Default: int64(8096), Min: 1, Max: 1 << 30, Doc: "Number of rows per range while the tables are read. If not set, ranges have 100000 rows or more."},
 	{Key: "snapshot.fetch.size", Group: option.Reading, Type: option.Int, Default: int64(1024), Doc: "Rows per round trip.", NoEffect: "rows are always streamed."},
@@ -38,3 +39,10 @@ var Options = []option.Option{
 	{Key: "sample-sharding.threshold", Group: option.Reading, Type: option.Int, Default: int64(1000), Doc: "Number of ranges from which keys are sampled.", NoEffect: "the statistics of the database decide."},
 	{Key: "inverse-sampling.rate", Group: option.Reading, Type: option.Int, Default: int64(1000), Doc: "Sampling rate.", NoEffect: "the statistics of the database decide."},
 }
+
+// EvolvesInCopies is the option.CopyDefault of schema-changes.enabled. It yields to every other way of choosing a Policy.
+var EvolvesInCopies = option.WhenFollowing(true).Except(func(s option.Scope) bool {
+	debezium := s.Block.Get("debezium")
+	hasOldKey := debezium != nil && debezium.Value.Lookup("include.schema.changes") != nil
+	return hasOldKey || s.Sets("schema-changes.policy") || s.Env.Lookup(schemachange.Key) != nil
+})

@@ -63,7 +63,7 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 		Summary: "Writes " + c.Summary,
 		Doc: c.Doc + "\n\nFiles appear in `path` when a checkpoint is complete, or at the end of a batch job, " +
 			"so rows appear exactly once. Old files are replaced in the same step. A subtask without rows writes no file.",
-		Options: mergeOptions(lists...),
+		Options: withCopyDefaults(mergeOptions(lists...)),
 		Rules:   append([]option.Rule{option.Required(append([]string{"path"}, c.Required...)...), option.RequiredIf("have_partition", []string{"true"}, "partition_by")}, c.Rules...),
 		Example: c.Name + " {\n" + c.Example + "  path = \"/data/out\"\n  file_format_type = \"csv\"\n  enable_header_write = true\n}",
 	}
@@ -100,4 +100,15 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 		},
 		Connect: c.connectSink,
 	}
+}
+
+// withCopyDefaults completes the options that sources and message formats share with the sink.
+func withCopyDefaults(options []option.Option) []option.Option {
+	spec := option.Spec{Options: options}
+	spec.Find(compress.OptionKey).Copy = option.ForFormats("snappy", "parquet", "avro")
+	spec.Find("enable_header_write").Copy = option.ForFormats(true, "csv")
+	spec.Find("nested_format").Copy = option.ForFormats("JSON", "csv", "text")
+	spec.Find("xml_use_attr_format").Copy = option.ForFormats(false, "xml")
+	spec.Find("xml_omit_null").Copy = option.ForFormats(true, "xml")
+	return options
 }

@@ -18,6 +18,7 @@ func Spec() *option.Spec {
 	rounding := plugin.RoundingOption
 	rounding.Since = "" // this sink had it first
 	rounding.OnlyWith = "generate_sink_sql = true"
+	rounding.Copy = option.InBatch(plugin.RoundReject).Except(func(s option.Scope) bool { return !s.Is("generate_sink_sql", "true") })
 	rounding.Doc = "What to do with a value that its column would round or truncate. REJECT rejects the row. " +
 		"ALLOW writes it, with one warning for the column. AUTO rejects it, but outside the key allows a FLOAT or DOUBLE in a " +
 		"DECIMAL column and, for values that do not come from a database, fractional seconds and a DOUBLE in a FLOAT column."
@@ -82,7 +83,7 @@ func Spec() *option.Spec {
 				"The roles must exist in the target."},
 		{Key: "evolve_schema", Group: option.Table, OnlyWith: "generate_sink_sql = true", Type: option.Bool, Default: false, Doc: "Before the job starts, add the input columns that the table lacks, and widen those whose type is narrower than that of the input. A column becomes text if no other type holds both."},
 		{Key: "triggers", Group: option.Writing, OnlyWith: "generate_sink_sql = true", Since: "0.3.0", Type: option.Enum,
-			Choices: []string{fireTriggers, suppressShared, suppressAll}, Default: fireTriggers,
+			Choices: []string{fireTriggers, suppressShared, suppressAll}, Default: fireTriggers, Copy: option.WhenFollowing(suppressShared),
 			Doc: "Whether the job's writes fire the triggers of the tables. SUPPRESS fires none, and fails before writing where " +
 				"that is impossible. SUPPRESS_SHARED suppresses those that the source table has under the same name, where " +
 				"possible, and reports the others. Foreign keys apply in any case."},

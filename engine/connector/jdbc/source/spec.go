@@ -53,7 +53,7 @@ func Spec() *option.Spec {
 		{Key: "split.inverse-sampling.rate", Group: option.Reading, Type: option.Int, Default: int64(1000), Min: 1, Max: 1 << 30, Doc: "Sampling rate: 1000 means that one of 1000 key values is sampled."},
 		{Key: "max_connections", Group: option.Reading, Type: option.Int, Min: 1, Max: 10000, Doc: "Maximum number of connections over which a node reads from this database at the same time. If not set, each reader has one."},
 		{Key: "consistent_snapshot", Group: option.Reading, Type: option.Bool, Default: false, Doc: "All readers see the tables as they were when the job started. PostgreSQL, MySQL and MariaDB only. A job that was interrupted cannot continue with the snapshot, so it fails."},
-		{Key: "prefer_snapshot", Since: "0.3.0", Group: option.Reading, Type: option.Bool, Default: false, Doc: "Read the tables from one snapshot if that takes no lock: in PostgreSQL, in SQLite with a write-ahead log, and in MySQL and MariaDB with one reader. If the snapshot is unavailable or lost, the job continues without it and says so. Not for `query` or `where_condition`."},
+		{Key: "prefer_snapshot", Copy: snapshotInCopies, Since: "0.3.0", Group: option.Reading, Type: option.Bool, Default: false, Doc: "Read the tables from one snapshot if that takes no lock: in PostgreSQL, in SQLite with a write-ahead log, and in MySQL and MariaDB with one reader. If the snapshot is unavailable or lost, the job continues without it and says so. Not for `query` or `where_condition`."},
 		{Key: "resume_without_key", Group: option.Reading, Type: option.Bool, Default: false, Doc: "After a failure, a table without a key is read again and the rows that were written are skipped, so that the job can be exactly-once. The job fails if those rows have changed."},
 		dialect.TimeUnitOption,
 		{Key: "use_select_count", Group: option.Reading, Type: option.Bool, Default: false, Doc: "Count rows instead of using the database's statistics."},
@@ -63,3 +63,6 @@ func Spec() *option.Spec {
 		{Key: "int_type_narrowing", Group: option.Reading, Type: option.Bool, Default: true, Doc: "MySQL: read TINYINT(1) as a BOOLEAN; a value other than 0 and 1 is then a rejected row. If false, it is a TINYINT, as with `tinyInt1isBit=false` in `url`."},
 	})
 }
+
+var snapshotInCopies = &option.CopyDefault{Value: true, Where: "for whole tables",
+	Applies: func(s option.Scope) bool { return !s.Sets("consistent_snapshot", "query", "where_condition") }}
