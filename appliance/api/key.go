@@ -73,7 +73,7 @@ func (k *KeyStatus) Remedy() string {
 		return "copy the key file from a node that has that key, and restart a node that the others reject"
 	}
 	return fmt.Sprintf("put the former key into %s.old on every node and run seikan cluster key reseal; if it is lost, "+
-		"save these connections, channels and saved jobs with their secrets again, and stop the waiting jobs with seikan job stop --savepoint, "+
+		"save these connections, channels and saved jobs with their secrets again, and stop the waiting jobs with seikan jobs stop --savepoint -m cluster, "+
 		"which fails after ten minutes but keeps their checkpoints, and restore them with their job files", k.File)
 }
 

@@ -228,7 +228,7 @@ func assignDeletions(requests []savedjob.Request, dryRuns []savedjob.Result, ids
 		case len(jobs) == 0:
 			return submit.Invalid("--delete: no change offers %q; --dry-run lists those that may be requested", id)
 		case len(jobs) > 1:
-			return submit.Invalid("--delete: the jobs %s all offer %q; request it with seikan job save", strings.Join(jobs, ", "), id)
+			return submit.Invalid("--delete: the jobs %s all offer %q; request it with seikan jobs save -m cluster", strings.Join(jobs, ", "), id)
 		}
 	}
 	return nil

@@ -15,6 +15,7 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/config"
 	"seikan/db/state"
+	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/manage/submit"
 )
@@ -34,6 +35,16 @@ func clusterTargetFlags(c *cobra.Command) *clusterTarget {
 	c.PersistentFlags().StringVar(&p.cluster, "cluster", "", "`NAME` of the cluster (default: as in hazelcast-client.yaml)")
 	c.PersistentFlags().StringVar(&p.node, "at", "", "ask the node at `HOST:PORT` (default: any node in hazelcast-client.yaml)")
 	return p
+}
+
+// flags returns the flags that the user has given to choose the cluster, quoted for a shell.
+func (p *clusterTarget) flags() (words []string) {
+	for _, flag := range [][2]string{{"--cluster", p.cluster}, {"--at", p.node}, {"--token-file", p.tokenFile}, {"--cacert", p.ca}} {
+		if name, value := flag[0], flag[1]; value != "" {
+			words = append(words, name, shellWord(secret.Mask(value)))
+		}
+	}
+	return words
 }
 
 // executable returns the path that the program was called by, since SEATUNNEL_HOME may be above it.
@@ -84,6 +95,7 @@ func (t *terminal) showFiles(problems conf.Diagnostics) {
 
 // dial creates a client of the cluster and finds a node that answers.
 func (t *terminal) dial(ctx context.Context, p clusterTarget, log *slog.Logger) (*api.Client, *config.Config, error) {
+	t.dialed.Store(&p)
 	if p.usesToken() {
 		c, err := t.dialWithToken(ctx, p, log)
 		return c, &config.Config{}, err

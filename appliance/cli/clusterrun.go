@@ -99,7 +99,7 @@ func (r *clusterRun) submitted(ctx context.Context, t *terminal, log *slog.Logge
 		configError(t, log, r.runRequest, err, file)
 		return c, cfg, j, coded{code: exitConfig}
 	}
-	return c, cfg, j, r.explainRefusal(err)
+	return c, cfg, j, r.explainRefusal(t, err)
 }
 
 // checkedFile reads and checks the job file. Its error has been printed.
@@ -153,7 +153,7 @@ func begun(ctx context.Context, t *terminal, c *api.Client, j state.Job) (state.
 func printWarnings(ctx context.Context, t *terminal, c *api.Client, j state.Job) {
 	ctx, cancel := context.WithTimeout(ctx, beginWithin)
 	defer cancel()
-	events, _ := c.Events(ctx, j.ID, 0, shownEvents) // seikan job show has them, too
+	events, _ := c.Events(ctx, j.ID, 0, shownEvents) // seikan jobs show has them, too
 	for _, e := range events {
 		if e.Kind == state.WarningKind && e.RunNo == j.RunNo {
 			fmt.Fprintln(t.err, "warning:", e.Message)

@@ -12,7 +12,7 @@ func addCommands(root *cobra.Command, t *terminal) {
 		initCommand(t), checkCommand(t), testCommand(t), connectorsCommand(t), connectionCommand(t),
 		shadeCommand(t, "encrypt"), shadeCommand(t, "decrypt"))
 	addGroup(root, "Run jobs on a cluster",
-		devCommand(t), jobCommand(t, "job"), applyCommand(t), exportCommand(t), alertCommand(t), sqlCommand(t))
+		devCommand(t), applyCommand(t), exportCommand(t), alertCommand(t), sqlCommand(t))
 	about := addGroup(root, "About this program", versionCommand(t))
 	root.SetHelpCommandGroupID(about)
 	root.SetCompletionCommandGroupID(about)
@@ -20,5 +20,6 @@ func addCommands(root *cobra.Command, t *terminal) {
 		setupCommand(t), serverCommand(t), doctorCommand(t), clusterCommand(t), nodeCommand(t), userCommand(t), configCommand(t),
 		backupCommand(t), checkpointCommand(t), supportBundleCommand(t))
 	root.AddCommand(asOtherName(restoreStateCommand(t), "restore", "backup restore"), docsCommand(t), sqlWorkerCommand())
+	root.AddCommand(jobCommand(t, "job"))
 	addHelp(root, t)
 }

@@ -83,12 +83,14 @@ func appendedBy(err error) (rows int64, cause error) {
 	return 0, err
 }
 
+const repeatCopy = "after fixing the cause, run the same command again"
+
 // repeatRemedy is for a failed copy that can be repeated without doubling rows.
 func repeatRemedy(cause error) string {
 	if plugin.MismatchOf(cause) != nil {
 		return jobgen.SkipAdvice
 	}
-	return "after fixing the cause, run the same command again"
+	return repeatCopy
 }
 
 // tableCopy is the runKind of a copy of one table.

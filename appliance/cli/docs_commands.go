@@ -50,10 +50,6 @@ func writeSubcommands(b *strings.Builder, parent *cobra.Command, heading string)
 		b.WriteString("```\n")
 		writeFlags(b, c.LocalNonPersistentFlags(), "Flag")
 		writeFlags(b, c.PersistentFlags(), "Flag (also for subcommands)")
-		if c.Name() == "jobs" {
-			b.WriteString("\nThe subcommands are those of [seikan job](#seikan-job).\n")
-			continue
-		}
 		writeSubcommands(b, c, "###")
 	}
 }
@@ -63,6 +59,7 @@ func writeOtherNames(b *strings.Builder, parent *cobra.Command) {
 	for _, c := range parent.Commands() {
 		if current := CurrentName(c); current != "" {
 			fmt.Fprintf(b, "| `%s` | `%s` |\n", c.CommandPath(), current)
+			continue
 		}
 		for _, alias := range c.Aliases {
 			fmt.Fprintf(b, "| `%s %s` | `%s` |\n", parent.CommandPath(), alias, c.CommandPath())

@@ -61,11 +61,12 @@ func TestHelpIsGroupedByTask(t *testing.T) {
 func TestOtherNamesAreHiddenAndComplete(t *testing.T) {
 	t.Parallel()
 	for other, current := range map[string]string{
-		"job submit":        "job run",
-		"job cancel":        "job stop",
+		"job":               "jobs -m cluster",
+		"job submit":        "jobs run -m cluster",
+		"job cancel":        "jobs stop -m cluster",
 		"jobs cancel":       "jobs stop",
-		"job savepoint":     "job stop --savepoint",
-		"job resume":        "job unpause",
+		"job savepoint":     "jobs stop --savepoint -m cluster",
+		"job resume":        "jobs unpause -m cluster",
 		"schedule start":    "jobs run",
 		"schedule pause":    "jobs pause",
 		"schedule resume":   "jobs unpause",
@@ -73,7 +74,7 @@ func TestOtherNamesAreHiddenAndComplete(t *testing.T) {
 		"backup verify":     "backup check",
 		"checkpoint verify": "checkpoint check",
 	} {
-		path, _, _ := strings.Cut(current, " --")
+		path, _, _ := strings.Cut(current, " -")
 		old, shown := commandAt(t, other), commandAt(t, path)
 		if !old.Hidden || shown.Hidden || cli.CurrentName(old) != "seikan "+current {
 			t.Errorf("%s is not a hidden name of %s, but of %q", other, current, cli.CurrentName(old))

@@ -12,7 +12,8 @@ const rootExamples = `  seikan look customers.csv                               
   seikan copy customers.csv sqlite:shop.db/customers --key id  # a file into a table
   seikan copy mysql://app@old/shop postgresql://app@new/shop   # a whole database
   seikan run job.conf                                          # a job file
-  seikan jobs                                                  # what ran here, and how it ended`
+  seikan jobs                                                  # what ran here, and how it ended
+  seikan jobs -m cluster                                       # the same for a cluster`
 
 const copyHelp = `Copy reads SOURCE, detects its format and columns, and writes the rows to TARGET. It creates missing tables, but a
 PostgreSQL or MySQL database must exist. Leave out the table to copy a whole database.
@@ -85,9 +86,9 @@ const verifyExamples = `  # Compare a copy, with its arguments.
 
 const cutoverExamples = `  # Migrate a database on a cluster.
   seikan copy mysql://app@old/shop postgresql://app@new/shop --follow --print > shop.conf
-  seikan job run shop.conf --name shop
-  seikan job show shop                # wait until the tables are copied, then stop the application
-  seikan job cutover shop --verify    # after exit code 0, point the application to the new database
+  seikan jobs run shop.conf --name shop -m cluster
+  seikan jobs show shop -m cluster                # wait until the tables are copied, then stop the application
+  seikan jobs cutover shop --verify -m cluster    # after exit code 0, point the application to the new database
 
   # Without a cluster, the copy itself cuts over.
   seikan copy mysql://app@old/shop postgresql://app@new/shop --follow --cutover --verify`
@@ -96,20 +97,18 @@ const cutoverExamples = `  # Migrate a database on a cluster.
 const jobArgumentHelp = `JOB is the ID of a run, or the name of a job. A name means the run that has not ended or, if all have ended, the newest one.
 If several have not ended, the command lists them and changes nothing.`
 
-const jobHelp = `seikan job works with the jobs of a cluster, and seikan jobs with those that ran on this machine without one.
-They have the same subcommands; -m local and -m cluster choose the other place.
+const jobsHelp = `Jobs acts on the jobs of this machine. Add -m cluster, or --at ADDRESS, to act on the jobs of a cluster.
 
 ` + jobArgumentHelp
 
-const clusterJobExamples = `  seikan job run orders.conf --wait                  # runs a job file once
-  seikan job list
-  seikan job logs -f orders
-  seikan job stop orders --savepoint
-  seikan job restore orders                          # continues from the savepoint
-  seikan job save sales.conf --schedule "0 2 * * *"  # runs it every night`
-
-const localJobExamples = `  seikan jobs                                        # lists the runs
+const jobsExamples = `  seikan jobs                                        # lists the runs
   seikan jobs report orders
   seikan jobs stop orders --savepoint
   seikan jobs restore orders orders.conf             # continues from the savepoint
-  seikan jobs -o json | jq -r '.[] | select(.status == "FAILED") | .id'`
+  seikan jobs -o json | jq -r '.[] | select(.status == "FAILED") | .id'
+
+  # On a cluster.
+  seikan jobs -m cluster
+  seikan jobs run orders.conf --wait -m cluster      # runs a job file once
+  seikan jobs logs -f orders -m cluster
+  seikan jobs save sales.conf --schedule "0 2 * * *" -m cluster`

@@ -11,15 +11,16 @@ import (
 	"seikan/db/state"
 )
 
-// jobCommand returns seikan job, or seikan jobs, which is the same with the default -m local.
+// jobCommand returns seikan jobs, or its other name seikan job, which has the default -m cluster.
 func jobCommand(t *terminal, name string) *cobra.Command {
-	c := &cobra.Command{Use: name, Short: "Run, list, stop, restore and save the jobs of a cluster",
-		Long: jobHelp, Example: clusterJobExamples, Args: knownCommand}
-	where := "cluster"
-	if name == "jobs" {
-		c.Short = "List, inspect, stop and restore the jobs of this machine"
-		c.Example = localJobExamples
-		where = "local"
+	c := &cobra.Command{Use: name, Short: "List, stop, restore and save the jobs of this machine or a cluster",
+		Long: jobsHelp, Example: jobsExamples, Args: knownCommand}
+	where, implied := "local", ""
+	if name == "job" {
+		where, implied = "cluster", " -m cluster"
+		asOtherName(c, name, "jobs"+implied)
+		c.Short = "Run, list, stop, restore and save the jobs of a cluster"
+		c.Long += "\n\n" + jobArgumentHelp
 	}
 	s, output := scopeFlags(c, where, "whose jobs"), outputFlag(c)
 	s.acceptToken(c)
@@ -61,18 +62,28 @@ func jobCommand(t *terminal, name string) *cobra.Command {
 		s.needsCluster(backfillCommand(t, p, output), "on this machine, use seikan run FILE -i run_date=DATE for each date"),
 		saved.remove, cleanupsCommand(t, s, output))
 	c.AddCommand(
-		asOtherName(s.needsCluster(submitCommand(t, p, output), "seikan run runs a job file on this machine"), "submit", "job run"),
-		asOtherName(stopCommand(t, s, output), "cancel", name+" stop"),
-		asOtherName(endCommand(t, s, output, new(true)), "savepoint", name+" stop --savepoint"),
-		asOtherName(saved.resume, "resume", name+" unpause"))
+		asOtherName(s.needsCluster(submitCommand(t, p, output), "seikan run runs a job file on this machine"), "submit", "jobs run -m cluster"),
+		asOtherName(stopCommand(t, s, output), "cancel", "jobs stop"+implied),
+		asOtherName(endCommand(t, s, output, new(true)), "savepoint", "jobs stop --savepoint"+implied),
+		asOtherName(saved.resume, "resume", "jobs unpause"+implied))
 	if name == "jobs" {
 		for _, sub := range []*cobra.Command{show, report, logs, diff, rejected, resync, schema} {
-			sub.ValidArgsFunction = completeJobs(func(state.Status) bool { return true })
+			sub.ValidArgsFunction = s.completeLocalJobs(func(state.Status) bool { return true })
 		}
-		stop.ValidArgsFunction = completeJobs(func(s state.Status) bool { return !s.Ended() })
-		restore.ValidArgsFunction = completeJobs(isRestorable)
+		stop.ValidArgsFunction = s.completeLocalJobs(func(s state.Status) bool { return !s.Ended() })
+		restore.ValidArgsFunction = s.completeLocalJobs(isRestorable)
 	}
 	return c
+}
+
+// completeLocalJobs is completeJobs for a command that may be about a cluster, where the IDs of this machine mean nothing.
+func (p *scope) completeLocalJobs(fits func(state.Status) bool) cobra.CompletionFunc {
+	return func(c *cobra.Command, args []string, typed string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		if p.cluster() {
+			return nil, cobra.ShellCompDirectiveDefault
+		}
+		return completeJobs(fits)(c, args, typed)
+	}
 }
 
 // jobOpener calls f with the jobs that a command is about.
@@ -81,7 +92,7 @@ type jobOpener func(ctx context.Context, f func(jobStore) error) error
 // namedInReports are the subcommands that the log and the report of a job advise with its ID, wherever the job runs.
 var namedInReports = []string{"schema", "resync", "rejected", "report"}
 
-// locate corrects the default of -m for a subcommand of seikan job.
+// locate corrects the default of -m. Only the other name seikan job looks for an ID on this machine, because stored remedies rely on that.
 func (p *scope) locate(t *terminal, sub *cobra.Command, args []string) {
 	chosen := *p.clusterTarget != (clusterTarget{}) || sub.Flags().Changed("master")
 	switch {
@@ -99,7 +110,7 @@ func (p *scope) announce(t *terminal, output string) {
 		return
 	}
 	if !p.cluster() {
-		fmt.Fprintln(t.err, "Jobs of this machine (for a cluster: seikan job)")
+		fmt.Fprintln(t.err, "Jobs of this machine (for a cluster, add -m cluster)")
 		return
 	}
 	if p.usesToken() { // the command line names the cluster
@@ -107,7 +118,7 @@ func (p *scope) announce(t *terminal, output string) {
 	}
 	// The command reports the problems of the configuration when it connects.
 	cfg, _ := config.Load(config.Options{Role: config.Client, ClusterName: p.clusterTarget.cluster, Executable: t.executable()})
-	fmt.Fprintf(t.err, "Jobs of the cluster %s (for this machine: seikan jobs)\n", printable(cfg.ClusterName))
+	fmt.Fprintf(t.err, "Jobs of the cluster %s\n", printable(cfg.ClusterName))
 }
 
 // needsCluster makes c fail without a cluster, and say what to do instead.

@@ -13,7 +13,7 @@ import (
 	"seikan/engine/manage/schedule"
 )
 
-// backfillCommand is seikan job backfill.
+// backfillCommand is seikan jobs backfill.
 func backfillCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var r savedjob.BackfillRequest
 	var variables []string
@@ -57,7 +57,7 @@ func backfillCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comma
 		"The runs, at most %d, take place one at a time, and a failed one stops the backfill. Without flags, it shows the progress\n"+
 		"and the periods that were skipped or have failed.",
 		schedule.MaxBackfill)
-	c.Example = "  seikan job backfill sales --from 2026-01-01 --to 2026-01-31 --dry-run\n  seikan job backfill sales"
+	c.Example = "  seikan jobs backfill sales --from 2026-01-01 --to 2026-01-31 --dry-run -m cluster\n  seikan jobs backfill sales -m cluster"
 	f := c.Flags()
 	f.StringVar(&r.From, "from", "", "the first `DATE`, such as 2026-01-31")
 	f.StringVar(&r.To, "to", "", "the last `DATE`")

@@ -20,7 +20,7 @@ func moveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 			"a run that waits to be planned. JOB is the job's name, or the ID of a run.\n\n" +
 			"Move copies and deletes nothing. Earlier output stays on the old node, and the job keeps its cursors, its list of delivered\n" +
 			"files and its checkpoints. Copy the files first if the new node should have them.",
-		Example: "  seikan job move nightly-export --to n2:5801",
+		Example: "  seikan jobs move nightly-export --to n2:5801 -m cluster",
 		Args:    exactlyOne("the name or ID of a job"),
 	}
 	c.Flags().StringVar(&node, "to", "", "ID or address of the new `NODE`")
@@ -56,5 +56,7 @@ func printMoved(t *terminal, m master.Moved) {
 	}
 	fmt.Fprintf(t.out, "%s stay on node %s, and are no longer read, replaced or deleted.\n", files, m.From)
 	fmt.Fprintln(t.out, "The job keeps its cursors, delivered files and checkpoints, so it does not write again what it has written there.")
-	fmt.Fprintln(t.out, "Copy the files to the new node, or let the job start over: seikan job forget, or seikan job run --start-over.")
+	job := shellWord(printable(m.Job))
+	fmt.Fprintf(t.out, "Copy the files to the new node, or let the job start over: %s, or %s\n",
+		t.clusterCommand("forget", job), t.clusterCommand("run", job, "--start-over"))
 }

@@ -24,7 +24,7 @@ func deleteFlag(c *cobra.Command, ids *[]string) {
 		"after the copy, carry out the deletion with this `ID` of the plan (repeatable); none withdraws earlier requests")
 }
 
-// jobPlan is what seikan job plan prints as JSON.
+// jobPlan is what seikan jobs plan prints as JSON.
 type jobPlan struct {
 	Name string           `json:"name"`
 	Plan *savedjob.Review `json:"plan"` // null if there is nothing to compare
@@ -41,9 +41,9 @@ func planCommand(t *terminal, s *scope, output *string) *cobra.Command {
 		Long: "Plan compares a job file with the version that has written the job's targets. It lists the tables that\n" +
 			"would be added, removed or copied again, and the deletions that save --delete may request. It changes nothing.\n\n" +
 			"Exit codes: 0 the plan was printed, 3 the file is invalid or cannot run.",
-		Example: "  seikan job plan orders.conf\n" +
-			"  seikan job plan orders.conf -o json\n" +
-			"  seikan job plan nightly.conf -m local   # for a job of seikan run",
+		Example: "  seikan jobs plan orders.conf -m cluster\n" +
+			"  seikan jobs plan orders.conf -o json -m cluster\n" +
+			"  seikan jobs plan nightly.conf   # for a job of seikan run",
 		Args: exactlyOne("a job file"),
 	}
 	c.Flags().StringVarP(&name, "name", "n", "", "job name; overrides env.job.name")

@@ -22,8 +22,9 @@ func rejectedCommand(t *terminal, output *string, with jobOpener) *cobra.Command
 	var file string
 	var variables []string
 	c := &cobra.Command{Use: "rejected JOB", Short: "List, retry or discard the rows that a job has rejected", Args: exactlyOne("a job"),
-		Long:    jobArgumentHelp,
-		Example: "  seikan job rejected orders\n  seikan job rejected orders -o json >rows.json\n  seikan job rejected orders --search price --retry"}
+		Long: jobArgumentHelp,
+		Example: "  seikan jobs rejected orders\n  seikan jobs rejected orders -o json >rows.json\n" +
+			"  seikan jobs rejected orders --search price --retry -m cluster"}
 	f := c.Flags()
 	f.BoolVar(&retry, "retry", false, "write the rows to their targets; exit code 1 if some remain")
 	f.BoolVar(&discard, "discard", false, "delete the rows")

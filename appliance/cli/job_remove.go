@@ -84,7 +84,7 @@ func outcomeText(h savedjob.Holding) string {
 	return string(h.Outcome) + ": " + h.Reason
 }
 
-// removeFromCluster is seikan job remove.
+// removeFromCluster is seikan jobs remove.
 func removeFromCluster(ctx context.Context, t *terminal, p clusterTarget, r savedjob.RemoveRequest, dryRun bool, output string) error {
 	client, _, err := t.dial(ctx, p, slog.New(newLogHandler(t, slog.LevelWarn)))
 	if err != nil {
@@ -114,7 +114,7 @@ func removeFromCluster(ctx context.Context, t *terminal, p clusterTarget, r save
 	return printResult(t, output, result)
 }
 
-// cleanupsCommand is seikan job cleanups.
+// cleanupsCommand is seikan jobs cleanups.
 func cleanupsCommand(t *terminal, s *scope, output *string) *cobra.Command {
 	c := &cobra.Command{Use: "cleanups", Args: cobra.NoArgs,
 		Short: "List what a cluster has yet to delete for changed or removed jobs"}

@@ -22,14 +22,14 @@ func reportCommand(t *terminal, output *string, with jobOpener) *cobra.Command {
 		Use:   "report JOB",
 		Short: "Show the row counts of a run, and where its targets differ from its sources",
 		Long:  "The report of a running job is its current state.\n\n" + jobArgumentHelp,
-		Example: "  seikan job report orders\n" +
-			"  seikan job report orders -o json | jq -r '.report.differences[].code'",
+		Example: "  seikan jobs report orders\n" +
+			"  seikan jobs report orders -o json | jq -r '.report.differences[].code'",
 		Args: exactlyOne("a job"),
 		RunE: func(c *cobra.Command, args []string) error {
 			return with(c.Context(), func(l jobStore) error { return showReport(c.Context(), t, l, args[0], runNo, *output) })
 		},
 	}
-	c.Flags().Int64Var(&runNo, "run", 0, "`NUMBER` of an earlier run of a job that was restored, as seikan job show lists them")
+	c.Flags().Int64Var(&runNo, "run", 0, "`NUMBER` of an earlier run of a job that was restored, as seikan jobs show lists them")
 	return c
 }
 
@@ -116,7 +116,7 @@ func (r runRequest) printReport(ctx context.Context, t *terminal, l jobStore, j 
 	reader := t.readerOf(shownIn(l, j.ID, j.Name))
 	reader.Names = nil // scripts may read the engine's names
 	reader.Tables = nil
-	text := reportText{title: "Report", limit: closingLines, whole: reportCommandOf(l, j.ID), reader: reader}
+	text := reportText{title: "Report", limit: closingLines, whole: reader.JobsCommand("report", j.ID), reader: reader}
 	if r.digest != nil {
 		r.printProblems(t, text.problems(*stored), j.Status)
 		return
@@ -130,12 +130,4 @@ func (r runRequest) printReport(ctx context.Context, t *terminal, l jobStore, j 
 // isBlank reports whether a report has neither rows nor differences.
 func isBlank(r report.Report) bool {
 	return len(r.Differences) == 0 && !slices.ContainsFunc(r.Tables, func(t report.Table) bool { return t.Read > 0 })
-}
-
-// reportCommandOf returns the command that prints the report of a job of a store.
-func reportCommandOf(l jobStore, id string) string {
-	if _, ok := l.(clusterJobs); ok {
-		return "seikan job report " + id
-	}
-	return "seikan jobs report " + id
 }

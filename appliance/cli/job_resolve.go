@@ -121,10 +121,13 @@ func findJob(ctx context.Context, l jobStore, id string) (state.Job, error) {
 	return j, err
 }
 
+// orOnCluster ends the error about a job that this machine does not know.
+const orOnCluster = ". For a job of a cluster, add -m cluster"
+
 func jobNotFound(l jobStore, job string) error {
-	hint := "seikan jobs lists the jobs of this machine"
+	hint := "seikan jobs lists the jobs of this machine" + orOnCluster
 	if _, ok := l.(clusterJobs); ok {
-		hint = "seikan job list lists the jobs of the cluster"
+		hint = "seikan jobs -m cluster lists the jobs of the cluster"
 	}
 	return coded{exitNotFound, fmt.Errorf("job %s not found; %s", printable(job), hint)}
 }

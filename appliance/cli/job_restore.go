@@ -15,11 +15,12 @@ func restoreCommand(t *terminal, s *scope, output *string) *cobra.Command {
 		Long: "Restore resumes a job under the same id. If FILE differs from the submitted one, restore prints the difference and refuses\n" +
 			"a file that is incompatible with the saved state. On this machine, which stores no passwords, FILE is required, and the\n" +
 			"command is the same as seikan run FILE --restore JOB.\n\n" + jobArgumentHelp + "\n\n" +
-			"--from resumes from an older checkpoint, numbered as in job show and checkpoint list: rows since then are written a\n" +
+			"--from resumes from an older checkpoint, numbered as in jobs show and checkpoint list: rows since then are written a\n" +
 			"second time, and newer checkpoints and savepoints of the job are deleted.\n\n" +
 			"Before it starts, restore says which rows are written a second time, and to which tables. With --no-repeat it refuses.",
-		Example: "  seikan job restore orders\n" +
-			"  seikan job restore 871234567890123456 changed.conf --from 12",
+		Example: "  seikan jobs restore orders orders.conf\n" +
+			"  seikan jobs restore orders -m cluster\n" +
+			"  seikan jobs restore 871234567890123456 changed.conf --from 12 -m cluster",
 		Args: cobra.RangeArgs(1, 2),
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := checkFrom(c, r.from); err != nil {

@@ -31,8 +31,11 @@ func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	c := &cobra.Command{Use: "save [FILE]", Short: "Save a job file in the cluster, with a trigger", Args: atMostOne("a job file"),
 		Long: "Save stores a job file as the next version of the job with its name. Settings that are not given stay as they are.\n" +
 			"A streaming job that is running or continuous stops with a savepoint and resumes with the new version.\n" +
-			"If the job has run, save first plans the change and prints what it does to each table; see seikan job plan.\nWithout FILE, it changes the settings of the job that -n names.",
-		Example: "  seikan job save sales.conf --schedule \"0 2 * * *\" --timezone Europe/Berlin\n  seikan job save orders.conf --trigger continuous\n  seikan job save -n sales --restore-version 3"}
+			"If the job has run, save first plans the change and prints what it does to each table; see seikan jobs plan.\n" +
+			"Without FILE, it changes the settings of the job that -n names.",
+		Example: "  seikan jobs save sales.conf --schedule \"0 2 * * *\" --timezone Europe/Berlin -m cluster\n" +
+			"  seikan jobs save orders.conf --trigger continuous -m cluster\n" +
+			"  seikan jobs save -n sales --restore-version 3 -m cluster"}
 	f, afterFailure := c.Flags(), afterFailureFlag(c)
 	f.StringVar(&r.Verify, "verify", "", "compare source and target at these `TIMES`, or off")
 	f.StringVarP(&r.Name, "name", "n", "", "job name; overrides env.job.name")
@@ -44,7 +47,7 @@ func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	f.Int64Var(&r.RestoreVersion, "restore-version", 0, "save version `N` again instead of a file")
 	triggerFlags(c, &r.Settings)
 	deleteFlag(c, &r.Delete)
-	f.StringVar(&r.Plan, "plan", "", "save only if the plan still has this `DIGEST`, which seikan job plan prints")
+	f.StringVar(&r.Plan, "plan", "", "save only if the plan still has this `DIGEST`, which seikan jobs plan prints")
 	c.RunE = func(c *cobra.Command, args []string) error {
 		r.AfterFailure = *afterFailure
 		switch {

@@ -88,7 +88,7 @@ func (r schemaRequest) run(ctx context.Context, t *terminal, l jobStore, output 
 	case j.Status.Ended() || j.Mode == "BATCH":
 		fmt.Fprintf(t.out, "approved the changes of %s; the next run applies them\n", tables)
 	default:
-		fmt.Fprintf(t.out, "approved the changes of %s; %s shows their state\n", tables, showCommand(l, j.ID))
+		fmt.Fprintf(t.out, "approved the changes of %s; %s shows their state\n", tables, t.commandOn(l, "show", j.ID))
 	}
 	return nil
 }
@@ -198,6 +198,6 @@ func schemaNotes(c schemachange.Change) (notes []string) {
 	add(c.ErasesDropped, "The target replaces whole rows, so each row that is written again loses its values in dropped columns, "+
 		"even without --drop-columns. Save these values first if you need them.")
 	add(c.MissesDeletes, "The table is stopped. Rows that the source has deleted since stay in the target after an approval; "+
-		"the report then says how to remove them, usually with seikan job resync.")
+		"the report then says how to remove them, usually with seikan jobs resync.")
 	return notes
 }

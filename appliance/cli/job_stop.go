@@ -17,8 +17,8 @@ func stopCommand(t *terminal, s *scope, output *string) *cobra.Command {
 	c := endCommand(t, s, output, &savepoint)
 	c.Short = "Cancel a job, or stop it with a savepoint to restore it later"
 	c.Long = "Stop cancels a job: committed data stays, uncommitted data is discarded, and its checkpoints are deleted.\n" +
-		"With --savepoint, the job first writes the rows that it has read, and seikan job restore continues from there.\n\n" + jobArgumentHelp
-	c.Example = "  seikan job stop orders --savepoint   # on a cluster\n  seikan jobs stop orders              # on this machine"
+		"With --savepoint, the job first writes the rows that it has read, and seikan jobs restore continues from there.\n\n" + jobArgumentHelp
+	c.Example = "  seikan jobs stop orders\n  seikan jobs stop orders --savepoint -m cluster"
 	c.Flags().BoolVar(&savepoint, "savepoint", false, "take a savepoint, from which the job can be restored")
 	return c
 }

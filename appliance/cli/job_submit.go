@@ -46,7 +46,7 @@ func (r submission) send(ctx context.Context, t *terminal, p clusterTarget, file
 	return send(ctx, t, r.clusterRun, r.wait, output)
 }
 
-// submitCommand is seikan job run for files only.
+// submitCommand is seikan jobs run for files only.
 func submitCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var r submission
 	c := &cobra.Command{Use: "submit FILE", Short: "Run a job file on the cluster", Args: exactlyOne("a job file"),
@@ -69,7 +69,7 @@ func acceptFile(c *cobra.Command, t *terminal, s *scope, variables *[]string, ou
 		r.variables = *variables
 		switch {
 		case flag >= 0 && !s.cluster():
-			return coded{exitUsage, fmt.Errorf("--%s needs a cluster; seikan run FILE runs a job file here", submissionFlags[flag])}
+			return coded{exitUsage, fmt.Errorf("--%s needs a cluster: add -m cluster; seikan run FILE runs a job file here", submissionFlags[flag])}
 		case flag >= 0 && flag < fileFlags && !isFile:
 			return coded{exitUsage, fmt.Errorf("--%s is for a job file that exists, and not for a saved job", submissionFlags[flag])}
 		case c.Flags().Changed("key"), r.wait && !isFile:
@@ -92,7 +92,7 @@ func acceptFile(c *cobra.Command, t *terminal, s *scope, variables *[]string, ou
 	return c
 }
 
-// runScripted is seikan job run with --key, or for a saved job with --wait. A saved job comes before a file of the same name.
+// runScripted is seikan jobs run with --key, or for a saved job with --wait. A saved job comes before a file of the same name.
 func (r *submission) runScripted(c *cobra.Command, t *terminal, p clusterTarget, args []string, output string) error {
 	ctx, given := c.Context(), c.Flags().Changed
 	switch {

@@ -46,11 +46,3 @@ func (v *jobView) printTables(t *terminal) {
 		}
 	}
 }
-
-// showCommand returns the command that shows a job of a store.
-func showCommand(l jobStore, id string) string {
-	if _, ok := l.(clusterJobs); ok {
-		return "seikan job show " + id
-	}
-	return "seikan jobs show " + id
-}

@@ -52,10 +52,10 @@ func triggerCommands(t *terminal, s *scope, output *string) savedJobCommands {
 	}
 	run := one("run", "Run a saved job now, or a job file on a cluster", func(ctx context.Context, name string) error {
 		if startOver {
-			return coded{exitUsage, errors.New("--start-over needs a cluster; seikan run FILE starts a new run here")}
+			return coded{exitUsage, errors.New("--start-over needs a cluster: add -m cluster; seikan run FILE starts a new run here")}
 		}
 		if len(variables) > 0 {
-			return coded{exitUsage, errors.New("-i needs a cluster; seikan run FILE -i … starts a run here")}
+			return coded{exitUsage, errors.New("-i needs a cluster: add -m cluster; seikan run FILE -i … starts a run here")}
 		}
 		return startScheduled(ctx, t, name, false)
 	}, act(savedjob.Run))
@@ -66,7 +66,9 @@ func triggerCommands(t *terminal, s *scope, output *string) savedJobCommands {
 		"With --key, the command can be repeated for seven days: it attaches to the run of that key, or continues it after a failure.\n" +
 		"Exit codes with --key, or with NAME and --wait:\n" + scriptExitCodes + "\n\n" +
 		"Without a cluster, run starts a job of seikan schedule, as its timer does; seikan run runs any other job file."
-	run.Example = "  seikan job run orders.conf --wait\n  seikan job run sales -i run_date=2026-01-09 --key 2026-01-09 --wait\n  seikan jobs run sales"
+	run.Example = "  seikan jobs run orders.conf --wait -m cluster\n" +
+		"  seikan jobs run sales -i run_date=2026-01-09 --key 2026-01-09 --wait -m cluster\n" +
+		"  seikan jobs run sales"
 	run.Flags().BoolVar(&startOver, "start-over", false, "discard the position and read everything again; rows deleted in the source meanwhile stay in the target")
 	run.Flags().StringArrayVarP(&variables, "variable", "i", nil,
 		"set `key=value` for a parameter of a saved job, or for ${key} in a file (repeatable)")
@@ -100,7 +102,7 @@ func triggerCommands(t *terminal, s *scope, output *string) savedJobCommands {
 	}
 }
 
-// savedCommand is seikan job saved.
+// savedCommand is seikan jobs saved.
 func savedCommand(t *terminal, s *scope, output *string) *cobra.Command {
 	c := &cobra.Command{Use: "saved", Short: "List the saved jobs with their triggers", Args: cobra.NoArgs}
 	label := c.Flags().String("label", "", "list only the jobs with this `LABEL`")

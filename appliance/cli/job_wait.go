@@ -18,7 +18,7 @@ import (
 	"seikan/engine/manage/submit"
 )
 
-// This file has the forms of seikan job for scripts. They give each outcome its own exit code, and never cancel a run.
+// This file has the forms of seikan jobs for scripts. They give each outcome its own exit code, and never cancel a run.
 
 const outageFlag = "outage-timeout"
 
@@ -29,7 +29,7 @@ func (r *submission) addOutageFlag(c *cobra.Command) {
 	c.Flags().DurationVar(&r.outage, outageFlag, 5*time.Minute, "give up if the cluster stops answering for this `DURATION`")
 }
 
-// waitCommand is seikan job wait.
+// waitCommand is seikan jobs wait.
 func waitCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	r := submission{wait: true}
 	c := &cobra.Command{Use: "wait JOB", Short: "Wait for a run to end", Args: exactlyOne("the ID or name of a job"),

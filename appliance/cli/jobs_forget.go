@@ -28,7 +28,11 @@ func forgetCommand(t *terminal, with jobOpener) *cobra.Command {
 					return err
 				}
 				if !found {
-					return coded{exitNotFound, fmt.Errorf("no delivery history for %s: no job of this name has delivered anything with discovery_mode = new", name)}
+					const unknown = "no delivery history for %s: no job of this name has delivered anything with discovery_mode = new"
+					if _, onCluster := l.(clusterJobs); onCluster {
+						return coded{exitNotFound, fmt.Errorf(unknown, name)}
+					}
+					return coded{exitNotFound, fmt.Errorf(unknown+orOnCluster, name)}
 				}
 				fmt.Fprintf(t.out, "%s: forgotten; the next run reads everything\n", name)
 				return nil

@@ -90,7 +90,7 @@ func TestAPlanCountsTheRejectedRowsThatAMaskMisses(t *testing.T) {
 	h.file("job.conf", fmt.Sprintf(job, ""))
 	h.output(0, "run", "job.conf")
 	h.file("job.conf", fmt.Sprintf(job, "Mask { columns { email = hash } }"))
-	h.says(0, `keeps 1 rejected row without the new masks.*rejected "people" -m local --all-runs --discard`,
+	h.says(0, `keeps 1 rejected row without the new masks.*rejected "people" --all-runs --discard`,
 		"job", "plan", "job.conf", "-m", "local")
 }
 

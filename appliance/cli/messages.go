@@ -39,7 +39,20 @@ func (t *terminal) readerOf(j *shownJob) wording.Reader {
 	if j.onCluster {
 		r.Front = advice.Cluster
 	}
+	if cluster := t.dialed.Load(); cluster != nil {
+		r.ClusterFlags = cluster.flags()
+	}
 	return r
+}
+
+// commandOn returns the command line of a subcommand of seikan jobs for a job of a store.
+func (t *terminal) commandOn(l jobStore, subcommand, id string) string {
+	return t.readerOf(shownIn(l, id, "")).JobsCommand(subcommand, id)
+}
+
+// clusterCommand returns the command line of seikan jobs for the cluster that this command talks to.
+func (t *terminal) clusterCommand(words ...string) string {
+	return t.readerOf(&shownJob{onCluster: true}).JobsCommand(words...)
 }
 
 // render returns the text of a message for the user of the command.
@@ -60,6 +73,9 @@ func (t *terminal) vertexName(name string) string {
 
 // say prints a message to the error output, after a label such as "error:".
 func (t *terminal) say(label string, message error) {
+	if t.concise && label == "error:" {
+		message = t.reader().Concise(message)
+	}
 	_, _ = t.err.write(fmt.Appendln(nil, label, t.render(message))) // there is nowhere else to report to
 }
 
@@ -92,7 +108,16 @@ func (t *terminal) worded(problems conf.Diagnostics) conf.Diagnostics {
 	}
 	problems = slices.Clone(problems)
 	for i, p := range problems {
-		problems[i].Message = advice.Audience{Front: advice.Local}.Render(p.MessageParts.In(p.Message))
+		if p.Warning {
+			problems[i].Message = advice.Audience{Front: advice.Local}.Render(p.MessageParts.In(p.Message))
+			continue
+		}
+		message := conf.Diagnostic{Message: p.Message, MessageParts: p.MessageParts, Cause: p.Cause}
+		sentence, remedy := wording.Reader{Front: advice.Local}.Shorten(message)
+		problems[i].Message = sentence.Error()
+		if remedy != nil && p.Help == "" {
+			problems[i].Help = remedy.Error()
+		}
 	}
 	return problems
 }

@@ -99,7 +99,7 @@ func TestP16ASavedJobRecoversAfterACancel(t *testing.T) {
 		d.save("", "x")
 		d.runSaved(node, 1, true)
 		if !upserts {
-			d.says(0, "job forget", "job", "show", "j")
+			d.says(0, "jobs forget", "job", "show", "j")
 			d.execute("out.db", "DELETE FROM a")
 			d.output(0, "job", "forget", "j")
 			d.runSaved(node, 2, true)

@@ -77,7 +77,7 @@ func runCommand(t *terminal) *cobra.Command {
 		Long: "Run checks a job file (HOCON, JSON or SQL), runs it in this process with checkpoints, and prints a summary:\n" +
 			"what was moved, and where the targets differ from the sources.\n\n" +
 			"The job's state is stored in $SEIKAN_STATE_DIR, else $XDG_STATE_HOME/seikan, else ~/.local/state/seikan, so that\n" +
-			"seikan jobs lists it and --restore resumes it after a crash. seikan job run runs a job file on a cluster instead.\n\n" +
+			"seikan jobs lists it and --restore resumes it after a crash. For a cluster, use seikan jobs run FILE -m cluster.\n\n" +
 			"With --console, the web console shows the job while it runs and afterwards, until Ctrl-C.\n\n" +
 			"Ctrl-C cancels the job: committed data stays, and uncommitted data is removed. A second Ctrl-C ends the process at once.\n" +
 			"SIGTERM cancels a batch job, too. A streaming job takes a last checkpoint instead, and --restore resumes it.\n\n" +
@@ -206,10 +206,10 @@ func exitWith(code int) error {
 }
 
 // explainRefusal adds to the error of a submit what the user has asked for. It returns nil for nil.
-func (r runRequest) explainRefusal(err error) error {
+func (r runRequest) explainRefusal(t *terminal, err error) error {
 	switch {
 	case errors.Is(err, state.ErrExists):
-		return fmt.Errorf("job id %s is in use by an earlier job: choose another id, or restore that job: %s", r.id, r.restoreCommand(r.id))
+		return fmt.Errorf("job id %s is in use by an earlier job: choose another id, or restore that job: %s", r.id, r.restoreCommand(t, r.id))
 	case (errors.Is(err, state.ErrConflict) || errors.Is(err, state.ErrNoCheckpoint)) && r.restore != "":
 		return fmt.Errorf("job %s cannot be restored: %w", r.restore, err)
 	}
@@ -223,7 +223,7 @@ func (r runRequest) ended(ctx context.Context, t *terminal, l jobStore, log *slo
 	case state.Failed: // after the report, so that the error is the last thing on the screen
 		jobFailed(t, log, r, out.Job.ID, out.Err)
 	case state.SavepointDone:
-		log.Info(fmt.Sprintf("savepoint completed; to resume from it: %s", r.restoreCommand(out.Job.ID)))
+		log.Info(fmt.Sprintf("savepoint completed; to resume from it: %s", r.restoreCommand(t, out.Job.ID)))
 	}
 	return code
 }

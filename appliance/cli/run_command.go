@@ -72,7 +72,7 @@ func (r runRequest) flags() (out []string) {
 }
 
 // restoreCommand is the command that restores a job.
-func (r runRequest) restoreCommand(id string) string {
+func (r runRequest) restoreCommand(t *terminal, id string) string {
 	file := cmp.Or(r.file, "FILE")
 	switch {
 	case r.compat && r.cluster:
@@ -80,7 +80,7 @@ func (r runRequest) restoreCommand(id string) string {
 	case r.compat:
 		return r.command(file) + " -r " + id
 	case r.cluster:
-		return "seikan job restore " + id
+		return t.clusterCommand("restore", id)
 	}
 	return r.command(file) + " --restore " + id
 }

@@ -223,7 +223,7 @@ func (r *localRun) refused(ctx context.Context, err error) int {
 	case ctx.Err() != nil:
 		return exitCanceled
 	}
-	r.t.show(r.explainRefusal(err), submit.Excerpts(r.jobFile))
+	r.t.show(r.explainRefusal(r.t, err), submit.Excerpts(r.jobFile))
 	return code
 }
 

@@ -39,6 +39,7 @@ func (r *runRequest) chooseOutput(t *terminal, format string) {
 	t.names.Store(&wording.Names{})
 	asOnScreen := format == "summary" || (t.out.screen && !r.json)
 	t.ownWords = asOnScreen
+	t.concise = t.concise || format == "summary"
 	forPeople := asOnScreen || format == "text"
 	r.plainLog = forPeople || (t.err.screen && r.quiet)
 	if forPeople && !r.quiet {
@@ -178,7 +179,7 @@ func (o *textOutput) report(ctx context.Context, t *terminal, r runRequest, l jo
 	}
 	if stored != nil && (j.Status == state.Finished || !isBlank(*stored)) {
 		t.nameTables(stored.Tables)
-		text := reportText{limit: closingLines, whole: reportCommandOf(l, j.ID), reader: t.readerOf(shownIn(l, j.ID, j.Name))}
+		text := reportText{limit: closingLines, whole: t.commandOn(l, "report", j.ID), reader: t.readerOf(shownIn(l, j.ID, j.Name))}
 		switch {
 		case r.digest != nil:
 			r.printProblems(t, text.problems(*stored), j.Status)

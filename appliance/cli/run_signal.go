@@ -37,7 +37,7 @@ func (r *localRun) reportSuspended(ctx context.Context, out master.Outcome) {
 
 // sayHowToResume says how to resume a job that SIGTERM has stopped, and what the servers keep for it.
 func (r *localRun) sayHowToResume(id string, suspended *master.SuspendedError) {
-	resume := r.restoreCommand(id)
+	resume := r.restoreCommand(r.t, id)
 	if r.temporary != nil {
 		r.temporary.keep = true
 		resume = "SEIKAN_STATE_DIR=" + shellWord(r.temporary.dir) + " " + resume

@@ -39,7 +39,7 @@ func scheduleCommand(t *terminal) *cobra.Command {
 			"With --on-failure, the first failure is reported, and the first success after it. A URL receives JSON by POST, which chat\n" +
 			"programs such as Slack and Mattermost show. Anything else is a shell command, which reads the message as its input.\n\n" +
 			"Without arguments, it lists the scheduled jobs. seikan jobs run starts one now, and seikan jobs pause and seikan jobs unpause\n" +
-			"turn its schedule off and on. They take the name of the job or its file; on a cluster, use seikan job and the name.",
+			"turn its schedule off and on. They take the name of the job or its file; on a cluster, give the name and -m cluster.",
 		Example: "  seikan schedule sales.conf \"0 2 * * *\"               # every night at 2:00\n" +
 			"  seikan schedule sales.conf \"*/15 8-18 * * mon-fri\" --timezone Europe/Berlin\n" +
 			"  seikan schedule sales.conf @daily --on-failure 'mail -s \"sales failed\" ann'\n" +

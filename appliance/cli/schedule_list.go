@@ -112,7 +112,7 @@ func scheduledAs(ctx context.Context, jobs *state.Jobs, job string) (string, err
 	}
 	switch len(found) {
 	case 0:
-		return "", coded{exitNotFound, fmt.Errorf("job %s is not scheduled; seikan schedule list shows the scheduled jobs", job)}
+		return "", coded{exitNotFound, fmt.Errorf("job %s is not scheduled; seikan schedule list shows the scheduled jobs"+orOnCluster, job)}
 	case 1:
 		return found[0], nil
 	}

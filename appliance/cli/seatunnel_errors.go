@@ -10,10 +10,14 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/submit"
+	"seikan/engine/manage/wording"
 	"seikan/engine/runtime/cutover"
+	"seikan/engine/runtime/task"
 )
 
 const rule = "==============================================================================="
@@ -52,8 +56,8 @@ func configError(t *terminal, log *slog.Logger, r runRequest, err error, file *j
 
 // jobFailed prints why a job failed and how to resume it.
 func jobFailed(t *terminal, log *slog.Logger, r runRequest, id string, err error) {
-	resume := "to resume it after fixing the cause: " + r.restoreCommand(id)
-	if !r.compat && !r.cluster {
+	resume := "to resume it after fixing the cause: " + r.restoreCommand(t, id)
+	if !r.compat && !r.cluster && !t.concise {
 		resume += "\n  in cron, use --restore last: it resumes the last run if it failed, and otherwise starts a new one"
 	}
 	showFailure(t, log, r, id, err, resume)
@@ -71,7 +75,26 @@ func showFailure(t *terminal, log *slog.Logger, r runRequest, id string, err err
 	if stopped, ok := errors.AsType[*cutover.Error](err); ok && r.digest != nil {
 		err = &cutover.Error{Cutover: withFewProblems(stopped.Cutover)}
 	}
-	t.show(fmt.Errorf("job %s failed: %w\n  %s", id, err, resume), nil)
+	whole := fmt.Errorf("job %s failed: %w\n  %s", id, err, resume)
+	if !t.concise {
+		t.show(whole, nil)
+		return
+	}
+	if t.log != nil {
+		t.log.Error(whole.Error())
+	}
+	t.showUnlogged(t.withRemedies(err, resume), nil)
+}
+
+// withRemedies returns the error of a job with what a person does next.
+func (t *terminal) withRemedies(err error, resume string) error {
+	if task.IsRejection(task.Describe(err).Summary) && resume != jobgen.SkipAdvice {
+		err = advice.Errorf("%w\n  to skip up to N such rows, %s", err, advice.Set("dirty.max-count", "N").Worded("set env.dirty.max-count = N"))
+	}
+	if resume == repeatCopy && wording.HasRemedy(t.reader().Concise(err)) {
+		return err
+	}
+	return fmt.Errorf("%w\n  %s", err, resume)
 }
 
 // logConfig logs the configuration as parsed, without its secrets.

@@ -38,12 +38,16 @@ type terminal struct {
 	tables map[string]string
 	// ownWords replaces SeaTunnel's texts in the problems of a job file. It is set before any job runs.
 	ownWords bool
+	// concise makes each error a sentence and a remedy. Redirected errors keep their context, because scripts and logs get them.
+	concise bool
 	// warned has the differences that plainHandler has printed.
 	warned sync.Map
 	// names replaces the names of vertices in the error output. It is nil unless the command is copy or run.
 	names atomic.Pointer[wording.Names]
 	// job is the one that errors are about, or nil.
 	job atomic.Pointer[shownJob]
+	// dialed is the cluster that the command has connected to, or nil.
+	dialed atomic.Pointer[clusterTarget]
 	// onInterrupt is what Ctrl-C does; nil: it ends the command.
 	onInterrupt atomic.Pointer[func()]
 }
@@ -61,6 +65,7 @@ func newTerminal(in io.Reader, out, errw io.Writer) *terminal {
 	t := &terminal{in: in}
 	t.out = &stream{t, out, isScreen(out), toJournal(out)}
 	t.err = &stream{t, errw, isScreen(errw), toJournal(errw)}
+	t.concise = t.err.screen
 	return t
 }
 
@@ -144,6 +149,12 @@ func (t *terminal) show(err error, text func(file string) []byte) {
 		}
 		t.log.Log(context.Background(), level, err.Error())
 	}
+	t.showUnlogged(err, text)
+}
+
+// showUnlogged is show without an entry in the log file.
+func (t *terminal) showUnlogged(err error, text func(file string) []byte) {
+	ps, is := errors.AsType[conf.Diagnostics](err)
 	if is && t.front == advice.Copy { // the user has never seen the job file
 		for _, p := range ps {
 			severity := "error:"
@@ -169,7 +180,7 @@ func (t *terminal) show(err error, text func(file string) []byte) {
 func (t *terminal) withoutJobFile(p conf.Diagnostic) error {
 	message := advice.Of(conf.Diagnostic{Message: p.Message, MessageParts: p.MessageParts, Cause: p.Cause})
 	if subject, brief := t.argumentOf(p), wording.Brief(message); subject != "" && brief.Error() != message.Error() {
-		message = advice.New("%s: %s", subject, brief)
+		message = advice.New("%s: %s", advice.Vertex(subject), brief)
 	}
 	parts := []error{message}
 	for _, more := range []error{p.LabelParts.In(p.Label), p.HelpParts.In(p.Help)} {

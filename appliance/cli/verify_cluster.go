@@ -43,7 +43,7 @@ func (r *verifyRequest) meansCluster(ctx context.Context, t *terminal, job strin
 func (r *verifyRequest) compareThere(ctx context.Context, c *api.Client, id string, repair bool) ([]verify.Compared, error) {
 	out, err := c.Compare(ctx, api.CompareRequest{ID: id, Op: state.RandomID(), Repair: repair, Keys: r.Keys, Limit: r.Limit, Wait: r.Wait})
 	if errors.Is(err, state.ErrNotFound) {
-		return nil, coded{exitNotFound, fmt.Errorf("job %s: %w; seikan job list shows those of the cluster", id, err)}
+		return nil, coded{exitNotFound, fmt.Errorf("job %s: %w; seikan jobs -m cluster shows those of the cluster", id, err)}
 	}
 	return out, err
 }

@@ -41,7 +41,7 @@ func jobs(f Facts) []Finding {
 	}
 	l := list{check: "jobs"}
 	for _, j := range f.Jobs.Failing {
-		l.add(Warning, j.Name, "the last run failed: "+j.Cause, "a run without errors", "seikan job show "+j.JobID)
+		l.add(Warning, j.Name, "the last run failed: "+j.Cause, "a run without errors", "seikan jobs show "+j.JobID+" -m cluster")
 	}
 	for _, a := range f.Jobs.Alerts.Alerts {
 		if a.ResolvedMS == 0 && a.Kind != alert.Failed && a.Kind != alert.NodeLost {

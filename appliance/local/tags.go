@@ -13,5 +13,6 @@ func checkTags(env plan.Env) error {
 	}
 	f := env.Raw.Lookup("tag_filter")
 	return conf.Diagnostics{{Code: "CFG-064", Pos: f.KeyPos, Message: "tag_filter requires a node with these tags, and in local mode there is none",
-		Label: "no node has these tags", Help: "submit the job to the cluster (-m cluster, or seikan job run), or remove tag_filter to run it on this machine"}}
+		Label: "no node has these tags",
+		Help:  "submit the job to the cluster (seikan jobs run FILE -m cluster), or remove tag_filter to run it on this machine"}}
 }

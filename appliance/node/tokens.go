@@ -13,7 +13,7 @@ import (
 	"seikan/web/auth"
 )
 
-// This file serves seikan job and seikan apply on the HTTP port, for callers with an API token.
+// This file serves seikan jobs and seikan apply on the HTTP port, for callers with an API token.
 
 type named interface{ Name() string }
 
@@ -47,7 +47,7 @@ func admitToken(user *auth.Login, method string) error {
 		}
 		return nil
 	}
-	return fmt.Errorf("%w: only seikan job and seikan apply take one; give --at the node port as HOST:PORT", api.ErrToken)
+	return fmt.Errorf("%w: only seikan jobs and seikan apply take one; give --at the node port as HOST:PORT", api.ErrToken)
 }
 
 type tokenRoleKey struct{}

@@ -40,7 +40,7 @@ var PromiseKinds = []PromiseKind{
 	{MarksStale, "Schema", "A mirror follows a schema change, or marks the table out of sync.", prunes, false},
 	{Verifies, "Verify", "`seikan verify` compares the rows with the source.", readsBack, false},
 	{Repairs, "Repair", "`seikan verify --repair` corrects the rows that differ.", repairs, false},
-	{Retries, "Retry", "`seikan job rejected --retry` writes rejected rows.", repairs, false},
+	{Retries, "Retry", "`seikan jobs rejected --retry` writes rejected rows.", repairs, false},
 	{KeepsOld, "Replace", "A run that replaces the data keeps the old data if it fails.", replaces, false},
 	{Follows, "Follow", "`seikan copy --follow` keeps the target in sync with a database.", takesChanges, false},
 }

@@ -79,7 +79,7 @@ func TestJobWithLocalFilesKeepsItsNode(t *testing.T) {
 	if err := leader.Call("cluster.remove", fmt.Sprintf(`{"node":%q}`, home.Addr), nil); err != nil {
 		t.Fatal(err)
 	}
-	wantFailure(id, "seikan job move export --to NODE")
+	wantFailure(id, "seikan jobs move export --to NODE -m cluster")
 	var moved struct{ From string }
 	wait.NoError(t, "the job is moved", func() error {
 		return leader.Call("job.move", fmt.Sprintf(`{"job":"export","node":%q}`, other.Addr), &moved)

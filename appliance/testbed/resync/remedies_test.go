@@ -216,7 +216,7 @@ CREATE TRIGGER spoil BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION spoil()`,
 		follow: func(u *user) {
 			u.has("1 a, 2 b")
 			u.from.run("INSERT INTO t VALUES (3, 'c'); DELETE FROM t WHERE id = 1")
-			command := u.awaits(`copy the table again with (seikan [\w .]+)`)
+			command := u.awaits(`copy the table again with (seikan [\w .-]+)`)
 			u.to.run("ALTER TABLE t DROP CONSTRAINT picky")
 			u.enters(command, 1, "no terminal for confirmation")
 			u.enters(command+" "+u.reads(`add (--\w+) to delete these rows`), 0, "requested")

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
@@ -50,5 +51,5 @@ func (s *storage) explain(f plugin.File, err error) error {
 		return retry.Permanent(fmt.Errorf("the archive %s cannot be read: %v; unpack it first", f.Name(), err))
 	}
 	// The cause is not wrapped, because it may be io.EOF.
-	return retry.Permanent(fmt.Errorf("the archive %s is damaged or incomplete: %v; get a complete copy of it", f.Name(), err))
+	return retry.Permanent(advice.Errorf("the archive %s is damaged or incomplete (%v); get a complete copy of it", advice.Place(f.Name()), err))
 }

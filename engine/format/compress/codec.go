@@ -123,7 +123,7 @@ func (c Codec) NewReader(r io.Reader) (io.ReadCloser, error) {
 	}
 	d, err := c.reader(r)
 	if err != nil {
-		return nil, fmt.Errorf("the content is not %s: %w", c.Name, err)
+		return nil, fmt.Errorf("the content is not %s (%w); check that the file is complete", c.Name, err)
 	}
 	return d, nil
 }

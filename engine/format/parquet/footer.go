@@ -35,7 +35,7 @@ func readFooter(in io.ReaderAt, size int64, found marks) (*metadata.FileMetaData
 	case "PARE":
 		return nil, nil, errors.New("the file is encrypted, and encrypted files cannot be read")
 	default:
-		return nil, nil, errors.New("it is not a parquet file, or it is truncated: the magic number PAR1 is missing at its end")
+		return nil, nil, errors.New("it is not a parquet file, or it is truncated (the magic number PAR1 is missing at its end); get a complete copy of it")
 	}
 	length := int64(binary.LittleEndian.Uint32(tail[end:]))
 	if length > size-8 {

@@ -126,7 +126,7 @@ func (v *Service) checkWithdrawal(ctx context.Context, p proposal) error {
 	if err != nil || len(listed) == 0 {
 		return err
 	}
-	const refusal = "job %s has carried out its change, so a save cannot withdraw the deletion of %s; run seikan job cleanups --dismiss %s"
+	const refusal = "job %s has carried out its change, so a save cannot withdraw the deletion of %s; run seikan jobs cleanups --dismiss %s -m cluster"
 	return submit.Conflict(refusal, p.Name, listed[0].Name, listed[0].ID)
 }
 

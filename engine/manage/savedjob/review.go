@@ -83,12 +83,12 @@ func (e StaleError) Unwrap() error { return e.error }
 func UnapprovedReviewOf(name string, o Outcome) *Review {
 	r := reviewOf(name, o)
 	r.Deletions = []Offer{}
-	r.Warnings = o.Unmasked.warnings(name, " -m local")
+	r.Warnings = o.Unmasked.warnings(name, "")
 	for i := range r.Tables {
 		t := &r.Tables[i]
 		switch {
 		case !o.Streaming:
-			t.Remedy = o.Tables[i].remedy("seikan jobs", name, false)
+			t.Remedy = o.Tables[i].remedy(name, "", false)
 		case t.Change == string(change.OutOfSync) && t.Obstacle == "":
 			t.Remedy = fmt.Sprintf("After the restore, copy it again: seikan jobs resync %q %q", name, t.Table)
 		case t.Remedy != "":
@@ -105,7 +105,7 @@ func reviewOf(name string, o Outcome) *Review {
 	}
 	r := &Review{Compared: true, Digest: o.Digest, Tables: []ReviewedTable{}, Deletions: []Offer{}}
 	r.Guarantees = o.Guarantees
-	r.Warnings = o.Unmasked.warnings(name, "")
+	r.Warnings = o.Unmasked.warnings(name, " -m cluster")
 	if len(r.Warnings) > 0 {
 		r.Unmasked = &o.Unmasked
 	}
@@ -165,7 +165,7 @@ func (t TriedTable) reviewed(job string, streaming bool) ReviewedTable {
 		AppendOnly:    t.AppendOnly,
 		TableDetails:  t.Details,
 		Obstacle:      string(t.Obstacle),
-		Remedy:        t.remedy("seikan job", job, streaming),
+		Remedy:        t.remedy(job, " -m cluster", streaming),
 		Targets:       t.Targets,
 		NewTargets:    t.NewTargets,
 		MirrorDeletes: t.MirrorDeletes && t.Kind == change.CopiedAgain,
@@ -231,11 +231,11 @@ func (t TriedTable) reason() string {
 	return values.Replace(reasonSentences[t.reasonCode()])
 }
 
-// remedy returns what overcomes the obstacle. jobs is the command for the job's kind of state.
-func (t TriedTable) remedy(jobs, job string, streaming bool) string {
+// remedy returns what overcomes the obstacle. flags are those that a command needs to find the job.
+func (t TriedTable) remedy(job, flags string, streaming bool) string {
 	switch {
 	case t.Returns && t.Kind == change.OutOfSync:
-		return fmt.Sprintf("To copy everything, empty the job's targets and run: %s forget %q", jobs, job)
+		return fmt.Sprintf("To copy everything, empty the job's targets and run: seikan jobs forget %q%s", job, flags)
 	case t.Obstacle == change.CannotReread:
 		return "To read what the source still has, empty the job's targets and save with --apply start_over."
 	case t.Obstacle != change.WouldDuplicate:
@@ -246,8 +246,8 @@ func (t TriedTable) remedy(jobs, job string, streaming bool) string {
 		return fmt.Sprintf("Replace %s by a new target, or empty the job's targets and save with --apply start_over.",
 			inWords(t.AppendOnly))
 	}
-	return fmt.Sprintf("Replace %s by a new target, or empty the job's targets and run: %s forget %q",
-		inWords(t.AppendOnly), jobs, job)
+	return fmt.Sprintf("Replace %s by a new target, or empty the job's targets and run: seikan jobs forget %q%s",
+		inWords(t.AppendOnly), job, flags)
 }
 
 // inWords joins words as in "a, b and c".

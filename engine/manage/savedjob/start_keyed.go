@@ -148,5 +148,5 @@ func (v *Service) CheckSameTargets(ctx context.Context, jobID string, file *job.
 		return err
 	}
 	return submit.Conflict("the targets have changed since job %s stopped, and the new ones would lack its first rows; "+
-		"undo that change, or empty the targets and use another key, for an incremental job after seikan job forget", jobID)
+		"undo that change, or empty the targets and use another key, for an incremental job after seikan jobs forget NAME -m cluster", jobID)
 }

@@ -84,7 +84,7 @@ func findRemovedMasks(old, built *plan.Plan, tables []TriedTable) {
 
 // warnings returns Review.Warnings. flags are those that a command needs to find the job.
 func (u Unmasked) warnings(job, flags string) []string {
-	discard := fmt.Sprintf("seikan job rejected %q%s --all-runs --discard", job, flags)
+	discard := fmt.Sprintf("seikan jobs rejected %q --all-runs --discard%s", job, flags)
 	var text string
 	switch {
 	case u.Uncounted:

@@ -9,7 +9,7 @@ import (
 )
 
 func TestP13APlanSaysWhereUnmaskedValuesStay(t *testing.T) {
-	const discard = `, run: seikan job rejected "crm" --all-runs --discard$`
+	const discard = `, run: seikan jobs rejected "crm" --all-runs --discard -m cluster$`
 	for want, u := range map[string]Unmasked{
 		`^$`:      {AllRejected: 2},
 		`^parts$`: {Histories: []string{"parts"}},

@@ -2,6 +2,7 @@ package wording
 
 import (
 	"cmp"
+	"strings"
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/record/infer"
@@ -11,11 +12,9 @@ import (
 func (r Reader) phrase(a advice.Action, s advice.Subject) *advice.Message {
 	switch r.Front {
 	case advice.Copy:
-		return cmp.Or(flagFor(a, s), r.commandFor(a, s, "seikan jobs"))
-	case advice.Local:
-		return cmp.Or(optionFor(a), r.commandFor(a, s, "seikan jobs"))
-	case advice.Cluster:
-		return cmp.Or(optionFor(a), r.commandFor(a, s, "seikan job"))
+		return cmp.Or(flagFor(a, s), r.commandFor(a, s))
+	case advice.Local, advice.Cluster:
+		return cmp.Or(optionFor(a), r.commandFor(a, s))
 	case advice.Console:
 		return stepFor(a)
 	}
@@ -62,23 +61,32 @@ func optionFor(a advice.Action) *advice.Message {
 	return nil
 }
 
-// commandFor words an action as a subcommand of parent.
-func (r Reader) commandFor(a advice.Action, s advice.Subject, parent string) *advice.Message {
+// JobsCommand returns the command line of seikan jobs that acts where the reader's job runs. The words are already quoted for a shell.
+func (r Reader) JobsCommand(words ...string) string {
+	return "seikan jobs " + strings.Join(words, " ") + r.placeFlags()
+}
+
+func (r Reader) placeFlags() string {
+	if r.Front != advice.Cluster {
+		return ""
+	}
+	return " " + cmp.Or(strings.Join(r.ClusterFlags, " "), "-m cluster")
+}
+
+// commandFor words an action as a command.
+func (r Reader) commandFor(a advice.Action, s advice.Subject) *advice.Message {
 	job := infer.ShellWord(cmp.Or(r.Job, r.JobName, "JOB"))
 	switch a.Verb {
 	case advice.Resync:
-		return advice.New("copy the table again with %s resync %s %s", parent, job, infer.ShellWord(cmp.Or(s.Table, "TABLE")))
+		return advice.New("copy the table again with %s", r.JobsCommand("resync", job, infer.ShellWord(cmp.Or(s.Table, "TABLE"))))
 	case advice.Forget:
-		return advice.New("run %s forget %s", parent, infer.ShellWord(cmp.Or(r.JobName, "NAME")))
+		return advice.New("run %s", r.JobsCommand("forget", infer.ShellWord(cmp.Or(r.JobName, "NAME"))))
 	case advice.ReviewSchema:
-		return advice.New("review the change with %s schema %s", parent, job)
+		return advice.New("review the change with %s", r.JobsCommand("schema", job))
 	case advice.ViewRejected:
-		return advice.New("list the rows with %s rejected %s", parent, job)
+		return advice.New("list the rows with %s", r.JobsCommand("rejected", job))
 	case advice.Verify:
-		if r.Front == advice.Cluster {
-			job += " -m cluster"
-		}
-		return advice.New("check the result with seikan verify %s", job)
+		return advice.New("check the result with seikan verify %s", job+r.placeFlags())
 	case advice.StartOver:
 		if r.Front == advice.Local {
 			return advice.New("run the job again from the start")

@@ -12,6 +12,7 @@ import (
 type Reader struct {
 	Front        advice.Front
 	Job, JobName string            // for commands; empty if unknown
+	ClusterFlags []string          // that reach the job's cluster, quoted for a shell; nil: -m cluster does
 	Names        *Names            // nil: vertices keep their names
 	Tables       map[string]string // the user's names of tables
 	Paths        *strings.Replacer // puts the origins of temporary files into places; may be nil

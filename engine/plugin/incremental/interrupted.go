@@ -54,7 +54,7 @@ func (l *List) findInterrupted(ctx context.Context, after time.Time) (found run,
 // Refusal returns the error of a new run that would duplicate the rows of an interrupted one.
 func Refusal(ctx context.Context, jobs *state.Jobs, interrupted state.Job) error {
 	id := interrupted.ID
-	command := "seikan job restore " + id
+	command := "seikan jobs restore " + id + " -m cluster"
 	started, isLocal, err := jobs.Command(ctx, id)
 	if err != nil {
 		return err

@@ -220,6 +220,7 @@ func (a *Attempt) checkTables(ctx context.Context) (problems []state.CutoverProb
 	if n := kept[jobID]; n > 0 {
 		reason := advice.New("rejected rows are neither written nor discarded: %d", int(n))
 		remedy := advice.New("retry or discard the rows with seikan job rejected %s", advice.Plain(jobID)).
+			For(advice.Cluster, "retry or discard the rows with seikan jobs rejected %s -m cluster", advice.Plain(jobID)).
 			For(advice.Copy, "retry or discard the rows with seikan jobs rejected %s", advice.Plain(jobID)).
 			For(advice.Local, "retry or discard the rows with seikan jobs rejected %s", advice.Plain(jobID))
 		problems = append(problems, state.CutoverProblem{Code: state.RowsKept, Count: n}.Explained(reason, remedy))

@@ -104,7 +104,7 @@ type Choice struct {
 
 // nodeFacts are all that the choice of a job's node depends on.
 type nodeFacts struct {
-	job       string // as an argument of seikan job move
+	job       string // as an argument of seikan jobs move
 	data      plan.LocalData
 	plugins   []plan.ForeignPlugin
 	tags      map[string]string // env.tag_filter
@@ -118,7 +118,7 @@ type nodeFacts struct {
 
 // moveCommand returns the command that gives a job another node.
 func moveCommand(job, node string) string {
-	return fmt.Sprintf("seikan job move %s --to %s", job, node)
+	return fmt.Sprintf("seikan jobs move %s --to %s -m cluster", job, node)
 }
 
 // hasLeft is the error of a run whose node has left the cluster.

@@ -100,13 +100,14 @@ func TestJobWithLocalDataGetsOneNode(t *testing.T) {
 		"copies of the input": {nodeFacts{data: reads, nodes: nodes(host("a", input), b, host("c", input))},
 			"a input | the job reads /in on node a:1 only, and ignores the files at that path on node c:1"},
 		"different inputs are not guessed": {nodeFacts{data: reads, nodes: nodes(host("a", input), b, host("c", otherInput))},
-			"fail: nodes a:1, c:1 have different files at /in; submit the job to one of them, set env.tag_filter, or run: seikan job move J --to NODE"},
+			"fail: nodes a:1, c:1 have different files at /in; submit the job to one of them, set env.tag_filter, or run: " +
+				"seikan jobs move J --to NODE -m cluster"},
 
 		"earlier output comes before the submit": {nodeFacts{data: writes, nodes: nodes(a, b, c), earlier: ranOn(c)}, "c earlier_runs"},
 		"a reboot changes the names of disks": {
 			nodeFacts{data: writes, nodes: nodes(b, c), earlier: ranOn(c, func(n *jobNode) { n.At.Volumes = "before" })}, "c earlier_runs"},
 		"the earlier node is offline": {nodeFacts{data: writes, nodes: nodes(a, b), offline: []string{"c:1"}, earlier: ranOn(c)},
-			"wait: waiting for node c:1: " + isOffline + "; to use another node, run: seikan job move J --to NODE"},
+			"wait: waiting for node c:1: " + isOffline + "; to use another node, run: seikan jobs move J --to NODE -m cluster"},
 		"the earlier node has left": {nodeFacts{data: writes, nodes: nodes(a, b), earlier: ranOn(c), left: true},
 			"fail: " + hasLeft("J", c.location(nil))},
 		"the node of a run of 0.2.0 is gone": {
@@ -117,7 +118,7 @@ func TestJobWithLocalDataGetsOneNode(t *testing.T) {
 			"a eligible | the files of the job's earlier runs stay on node c:1, whose role or tags now exclude the job"},
 		"input here and output there": {nodeFacts{data: both, nodes: nodes(host("a", input), c), earlier: ranOn(c)},
 			"fail: the job's input is on node a:1, but its earlier output is on node c:1; copy the input there, or leave that output behind with: " +
-				"seikan job move J --to a:1"},
+				"seikan jobs move J --to a:1 -m cluster"},
 		"a job without output follows its input": {nodeFacts{data: reads, nodes: nodes(host("a", input), c), earlier: ranOn(c)},
 			"a input | node c:1, on which the job ran before, no longer has its input; the job keeps its cursors and its list of delivered files"},
 		"a moved job does not": {nodeFacts{data: reads, nodes: nodes(host("a", input), c), earlier: ranOn(c, moved)},
@@ -136,9 +137,10 @@ func TestJobWithLocalDataGetsOneNode(t *testing.T) {
 			"a earlier_runs"},
 		"a share does not replace the disk of an offline node": {
 			nodeFacts{data: writes, nodes: nodes(host("a", mounts("/out")), host("b", mounts("/out"))), earlier: ranOn(c)},
-			"wait: waiting for node c:1: " + isOffline + "; to use another node, run: seikan job move J --to NODE"},
+			"wait: waiting for node c:1: " + isOffline + "; to use another node, run: seikan jobs move J --to NODE -m cluster"},
 		"the share is not mounted": {nodeFacts{data: writes, nodes: nodes(b, c), earlier: ranOn(host("c", mounts("/out")))},
-			"wait: waiting for node c:1: /out is not on the file system of the job's earlier runs; mount it again, or run: seikan job move J --to c:1"},
+			"wait: waiting for node c:1: /out is not on the file system of the job's earlier runs; mount it again, or run: " +
+				"seikan jobs move J --to c:1 -m cluster"},
 	} {
 		f := test.facts
 		f.job, f.self = "J", "m"
@@ -174,7 +176,7 @@ func TestBoundJobFailsOnceItsNodeHasLeft(t *testing.T) {
 	t.Parallel()
 	left := func(j *JobSnapshot) { j.HomeLeft = true }
 	const fails = "1 is FAILING within 1m30s node b:5801, which has the job's files, has left the cluster; " +
-		"copy the files that the job needs to another node, and run: seikan job move export --to NODE"
+		"copy the files that the job needs to another node, and run: seikan jobs move export --to NODE -m cluster"
 	facts().node("a").job("1", state.Pending, boundTo, left).want(t, fails)
 	facts().node("a").job("1", state.Running, boundTo, left).want(t, fails)
 	facts().node("a").job("1", state.Failing, boundTo, left).want(t, "1 ends FAILED, forced true")
@@ -218,9 +220,9 @@ func TestRebootIsNoDeparture(t *testing.T) {
 func TestMoveAdvisesWhatEndsTheRun(t *testing.T) {
 	t.Parallel()
 	for want, run := range map[string]state.Job{
-		"seikan job stop 1":             {ID: "1", Status: state.Pending},
-		"seikan job stop --savepoint 1": {ID: "1", Status: state.Pending, RestoredFrom: "latest"},
-		"drain NODE --off":              {ID: "1", Status: state.Running},
+		"seikan jobs stop 1":             {ID: "1", Status: state.Pending},
+		"seikan jobs stop --savepoint 1": {ID: "1", Status: state.Pending, RestoredFrom: "latest"},
+		"drain NODE --off":               {ID: "1", Status: state.Running},
 	} {
 		if got := howToEnd(run); !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)

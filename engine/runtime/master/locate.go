@@ -383,11 +383,12 @@ func howToEnd(run state.Job) string {
 	waits := run.Status == state.Created || run.Status == state.Pending || run.Status == state.Scheduled
 	switch {
 	case waits && run.RestoredFrom == "":
-		return fmt.Sprintf("it has not started, so cancel it with `seikan job stop %s`, move the job, and start it again", run.ID)
+		return fmt.Sprintf("it has not started, so cancel it with `seikan jobs stop %s -m cluster`, move the job, and start it again", run.ID)
 	case waits:
-		return fmt.Sprintf("end it with `seikan job stop --savepoint %s`, which fails it and keeps its checkpoints, move the job, and restore it", run.ID)
+		return fmt.Sprintf("end it with `seikan jobs stop --savepoint %s -m cluster`, which fails it and keeps its checkpoints, "+
+			"move the job, and restore it", run.ID)
 	}
-	return fmt.Sprintf("wait until it ends, or stop it with `seikan job stop --savepoint %s`. Both need the node: if it is draining, first run "+
+	return fmt.Sprintf("wait until it ends, or stop it with `seikan jobs stop --savepoint %s -m cluster`. Both need the node: if it is draining, first run "+
 		"`seikan node drain NODE --off`; if it will not return, run `seikan cluster remove NODE` instead", run.ID)
 }
 

@@ -113,7 +113,7 @@ func remark(jobID string, all []published, staging string) string {
 		return fmt.Sprintf("\n%d %s handed over to a hosted sink. Look for %s in the target before you run the job again", rows, noun, them)
 	case slices.ContainsFunc(all, func(p published) bool { return p.onlyNew }):
 		return text + fmt.Sprintf("Resume job %s after fixing the cause. If it cannot finish, empty its targets and reset its "+
-			"position with seikan jobs forget (seikan job forget on a cluster)", jobID)
+			"position with seikan jobs forget (add -m cluster on a cluster)", jobID)
 	case pipelines[rerunRepeats] > 0:
 		return text + fmt.Sprintf("Running the job again adds %s again: delete %s first", them, them)
 	case pipelines[rerunDoubles] > 0 && unconfirmed:

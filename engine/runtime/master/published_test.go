@@ -14,7 +14,7 @@ func TestAFailedJobSaysWhatItLeftBehind(t *testing.T) {
 		{nil, ""},
 		{[]published{{3, rerunDoubles, true, false}}, "3 rows are prepared or committed: the last commit is not known to have succeeded. Resume"},
 		{[]published{{2, rerunDoubles, false, true}}, "2 rows are already in the target. Resume job 5 after fixing the cause. " +
-			"If it cannot finish, empty its targets and reset its position with seikan jobs forget (seikan job forget on a cluster)"},
+			"If it cannot finish, empty its targets and reset its position with seikan jobs forget (add -m cluster on a cluster)"},
 		{[]published{{0, rerunDoubles, false, false}, {7, rerunHarmless, false, false}}, ""},
 		{[]published{{1200, rerunDoubles, false, false}, {3, rerunReplaces, false, false}}, "1203 rows are already in the target. Resume job 5 after"},
 		{[]published{{1, rerunReplaces, false, false}}, "1 row is already in the target. Submitting the job again replaces it"},

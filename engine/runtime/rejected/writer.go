@@ -24,6 +24,7 @@ import (
 // ErrFull says that a job has MaxRows or MaxBytes of kept rows.
 var ErrFull = advice.Errorf("the job has %d rejected rows or %d MiB of them; %s", MaxRows, MaxBytes>>20,
 	advice.New("retry or discard them with seikan job rejected").
+		For(advice.Cluster, "retry or discard them with seikan jobs rejected -m cluster").
 		For(advice.Copy, "retry or discard them with seikan jobs rejected").
 		For(advice.Local, "retry or discard them with seikan jobs rejected").
 		For(advice.Console, "retry or discard them on the Problems tab"))

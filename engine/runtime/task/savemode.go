@@ -2,13 +2,13 @@ package task
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
 	"golang.org/x/sync/errgroup"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
@@ -204,7 +204,7 @@ func prepareTables(
 		}
 		task.Created = func() { fresh.AddCreated(s, t.Table) }
 		if err := preparer.PrepareTable(ctx, task); err != nil {
-			return fmt.Errorf("prepare %s: %w", strings.TrimSpace("table "+t.Table), err)
+			return advice.Errorf("prepare %s: %w", strings.TrimSpace("table "+t.Table), err)
 		}
 	}
 	return nil

@@ -81,8 +81,8 @@ func (t tally) judge(rows, loaded int64) ownership {
 }
 
 const (
-	heldForRows    = "the target may have rows of others, so only seikan job resync replaces its rows"
-	heldForColumns = "the target has columns that the job does not write, so only seikan job resync replaces its rows"
+	heldForRows    = "the target may have rows of others, so only seikan jobs resync replaces its rows"
+	heldForColumns = "the target has columns that the job does not write, so only seikan jobs resync replaces its rows"
 )
 
 // mayBeginSwap reports whether no target of a table has too many rows. A target may not have committed the newest rows yet.

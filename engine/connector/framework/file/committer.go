@@ -9,6 +9,7 @@ import (
 	"path"
 	"slices"
 	"sync"
+	"syscall"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -135,7 +136,7 @@ func (c *committer) Recover(ctx context.Context, pending []plugin.State) error {
 	for _, dir := range c.sink.temporaries() {
 		home := c.sink.home(dir, c.task)
 		transactions, err := c.sink.sys.ReadDir(ctx, home)
-		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) {
+		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.ENOTDIR) {
 			continue
 		}
 		if err != nil {

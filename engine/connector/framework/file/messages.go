@@ -35,11 +35,19 @@ func writeError(what, path string, err error) error {
 
 // dataError is writeError for a file with rows or its directory, whose path may consist of their values.
 func (s *sink) dataError(what, path string, err error) error {
-	valuesInPaths := s.layout != nil || s.binary()
-	if err == nil || !valuesInPaths {
-		return writeError(what, path, err)
+	if err == nil {
+		return nil
 	}
-	return explainWrite(advice.Errorf("%s %s: %w", advice.Plain(what), advice.Value(path), withPublicReason(err)))
+	name := advice.Place(path)
+	if valuesInPaths := s.layout != nil || s.binary(); valuesInPaths {
+		name = advice.Value(path)
+		err = withPublicReason(err)
+	}
+	step := advice.New("%s %s", advice.Plain(what), name)
+	for _, front := range []advice.Front{advice.Copy, advice.Local, advice.Cluster} { // only logs need the staging path
+		step = step.For(front, "writing to %s", advice.Place(s.dir))
+	}
+	return explainWrite(advice.Errorf("%s: %w", step, err))
 }
 
 // withPublicReason separates the reason that the operating system gives from the paths before it.

@@ -67,7 +67,7 @@ func (s *sink) applySaveModes(ctx context.Context, task plugin.Task) error {
 		return writeError("look at", s.dir, err)
 	}
 	if exists && !info.Dir {
-		return s.opts.Problem("path", "a directory", "%s is a file", s.dir)
+		return s.opts.Problem("path", "", "%s is a file, not a directory; choose another path", s.dir)
 	}
 	if err := s.refuseTableTarget(ctx, exists); err != nil {
 		return err
