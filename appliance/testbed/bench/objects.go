@@ -54,7 +54,7 @@ func (b *bench) objects() error {
 		return err
 	}
 	b.printf("\n%s rows\n\n", count(b.rows))
-	b.printf("| Job | Speed | CPU time | Memory |\n") // as in web/docs/performance.md
+	b.printf("| Job | Speed | CPU time | Memory |\n") // as in README.md
 	b.printf("|---|---|---|---|\n")
 	if err := b.parquetFromS3(); err != nil {
 		return err
