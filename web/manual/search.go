@@ -14,6 +14,7 @@ const (
 	clearLead   = 1.35 // how many times the next score a winner has
 	headedShare = 0.7  // how much of the question the headings of a winner have
 	tooWeak     = 0.2  // the share of the best score below which a section is left out
+	strong      = 0.5  // the share from which it is listed, however many of its page precede it
 )
 
 // Match is a section of the manual that was found.
@@ -31,8 +32,12 @@ func Search(question string, limit int) []Match {
 	terms := termsOf(question)
 	found := rank(terms)
 	var out []Match
-	for _, c := range found[:min(len(found), limit)] {
-		if c.score >= tooWeak*found[0].score || found[0].defines {
+	listed := map[*Page]int{}
+	for _, c := range found {
+		least := min(tooWeak*float64(1+listed[c.page]), strong) // weak sections of one page must not fill the list
+		worthListing := c.score >= least*found[0].score || found[0].defines
+		if worthListing && len(out) < limit {
+			listed[c.page]++
 			out = append(out, Match{Page: *c.page, Section: c.section, passage: c.best.text, terms: terms})
 		}
 	}
@@ -50,7 +55,10 @@ func Search(question string, limit int) []Match {
 
 func hasWinner(found []candidate, terms []term) bool {
 	best := found[0]
-	leads := len(found) == 1 || best.score >= clearLead*found[1].score
+	leads := !slices.ContainsFunc(found[1:], func(c candidate) bool {
+		introducesBest := c.page == best.page && c.section.Level == 1
+		return !introducesBest && clearLead*c.score > best.score
+	})
 	onTopic := coverage(terms, best.title, best.context) >= headedShare
 	return best.defines || (leads && onTopic && best.complete && best.page.kind != changelogPage)
 }
