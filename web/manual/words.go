@@ -8,9 +8,9 @@ import (
 // small are words that say nothing about the subject.
 var small = func() map[string]bool {
 	out := map[string]bool{}
-	for w := range strings.FieldsSeq(`a about am an and any are as at be been but by can could did do does doesn don during for from get gets happen happens has have
-		how i if in into is it its me my not of on or our s seikan should so some t that the their them then there these they this to use using via
-		want was way we were what when where whether which who why will with without would you your automatically just possible`) {
+	for w := range strings.FieldsSeq(`a about am an and any are as at be been but by can could did do does doesn don during for from get gets happen
+		happens has have how i if in into is it its me my not of on or our s seikan should so some t that the their them then there these they
+		this to use using via want was way we were what when where whether which who why will with without would you your automatically just possible`) {
 		out[w] = true
 	}
 	return out
@@ -48,7 +48,10 @@ func (s stems) words() int { return strings.Count(string(s), " ") / 2 }
 var endings = []struct {
 	from, to string
 	keep     int
-}{{"ing", "", 3}, {"ed", "", 3}, {"ly", "", 4}, {"ment", "", 6}, {"ion", "", 5}, {"e", "", 3}, {"at", "", 4}, {"ific", "ifi", 3}, {"is", "iz", 5}, {"y", "i", 2}}
+}{
+	{"ing", "", 3}, {"ed", "", 3}, {"ly", "", 4}, {"ment", "", 6}, {"ion", "", 5},
+	{"e", "", 3}, {"at", "", 4}, {"ific", "ifi", 3}, {"is", "iz", 5}, {"y", "i", 2},
+}
 
 // stem returns what the forms of a lower-case word share, so that "migrating" finds "migration".
 func stem(w string) string {
