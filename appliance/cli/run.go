@@ -80,7 +80,8 @@ func runCommand(t *terminal) *cobra.Command {
 			"seikan jobs lists it and --restore resumes it after a crash. For a cluster, use seikan jobs run FILE -m cluster.\n\n" +
 			"With --console, the web console shows the job while it runs and afterwards, until Ctrl-C.\n\n" +
 			"Ctrl-C cancels the job: committed data stays, and uncommitted data is removed. A second Ctrl-C ends the process at once.\n" +
-			"SIGTERM cancels a batch job, too. A streaming job takes a last checkpoint instead, and --restore resumes it.\n\n" +
+			"SIGTERM cancels a batch job, too. A streaming job takes a last checkpoint instead, and --restore resumes it.\n" +
+			"With defaults = \"copy\" in env, Ctrl-C stops a streaming job in the same way.\n\n" +
 			"Exit codes: 0 finished or stopped by a savepoint, 1 failed, 2 invalid flags, 3 the file is invalid, 6 cancelled or stopped by SIGTERM,\n" +
 			"7 with --restore last: the job is already running, 130 interrupted twice.",
 		Example: runExamples,

@@ -49,7 +49,7 @@ func (f *fileRun) begin(ctx context.Context, r *localRun) error {
 }
 
 func (*fileRun) wait(ctx context.Context, r *localRun) (master.Outcome, error) {
-	return r.t.wait(ctx, r.run, r.plan.Env.Streaming, false)
+	return r.t.wait(ctx, r.run, r.plan.Env.Streaming, r.plan.Env.CopyDefaults)
 }
 
 func (*fileRun) end(ctx context.Context, r *localRun, out master.Outcome) int {

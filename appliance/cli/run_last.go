@@ -107,7 +107,7 @@ func (r *localRun) abandon(last lastOfJob) {
 	}
 }
 
-const stoppedBySignal = "was stopped by SIGTERM"
+const stoppedBySignal = "was stopped by SIGTERM or Ctrl-C"
 
 // sayResumed says that a run is resumed. ifSuspended describes its end if it was stopped with its process.
 func (r *localRun) sayResumed(last lastOfJob, ifSuspended string) {

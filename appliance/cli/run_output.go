@@ -163,7 +163,11 @@ func (o *textOutput) begin(ctx context.Context, t *terminal, r runRequest, p *pl
 		r.digest.setEndless(p.Env.Streaming && (o.follow == nil || !o.follow.cutover))
 	}
 	if p.Env.Streaming && o.follow == nil {
-		fmt.Fprintf(t.err, "Job %s is running. Press Ctrl-C to cancel it.\n", id)
+		effect := "cancel"
+		if p.Env.CopyDefaults {
+			effect = "stop"
+		}
+		fmt.Fprintf(t.err, "Job %s is running. Press Ctrl-C to %s it.\n", id, effect)
 	}
 }
 

@@ -35,13 +35,17 @@ func (r *localRun) reportSuspended(ctx context.Context, out master.Outcome) {
 	}
 }
 
-// sayHowToResume says how to resume a job that SIGTERM has stopped, and what the servers keep for it.
+// sayHowToResume says how to resume a job that a signal has stopped, and what the servers keep for it.
 func (r *localRun) sayHowToResume(id string, suspended *master.SuspendedError) {
 	resume := r.restoreCommand(r.t, id)
 	if r.temporary != nil {
 		r.temporary.keep = true
 		resume = "SEIKAN_STATE_DIR=" + shellWord(r.temporary.dir) + " " + resume
 	}
-	lines := append([]string{fmt.Sprintf("job %s was stopped by SIGTERM. To resume it: %s", id, resume)}, suspended.Retained...)
+	cause := "SIGTERM"
+	if syscall.Signal(r.t.signal.Load()) == syscall.SIGINT {
+		cause = "Ctrl-C"
+	}
+	lines := append([]string{fmt.Sprintf("job %s was stopped by %s. To resume it: %s", id, cause, resume)}, suspended.Retained...)
 	r.log.Warn(strings.Join(lines, "\n  "))
 }

@@ -82,3 +82,19 @@ func TestSIGTERMKeepsATemporaryStateDirectory(t *testing.T) {
 		t.Errorf("%+v", j)
 	}
 }
+
+func TestCtrlCLeavesAStreamingJobWithTheDefaultsOfCopyRestorable(t *testing.T) {
+	b := newBench(t)
+	job := b.file("copy.conf", `env { job.mode = STREAMING, defaults = copy }
+source { FakeSource { row.num = 3, schema { fields { id = bigint } } } }
+sink { Console {} }`)
+	p := b.start("run", job, "--job-id", id)
+	p.waitPrinted("rowIndex=3")
+	p.signal(os.Interrupt)
+	p.wait().check(t, 6, nil, []string{"stopped by Ctrl-C", "--restore " + id})
+
+	p = b.start("run", job, "--restore", "last")
+	p.waitPrinted("Submit job finished, job id: " + id)
+	p.signal(os.Interrupt)
+	p.wait().check(t, 6, nil, []string{"resuming job " + id})
+}
