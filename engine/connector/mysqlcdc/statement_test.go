@@ -135,6 +135,8 @@ func TestChangesLeadATargetToTheNewColumns(t *testing.T) {
 	e := alter(t, db, before, "ADD x int FIRST, ADD y int AFTER x, RENAME COLUMN b TO c")
 	same(t, "the columns before the new ones", []string{e.Changes[0].After, e.Changes[1].After}, "", "x")
 	equal(t, "renamed columns", fmt.Sprint(e.Renamed), "map[b:c]")
+	capitalized := alter(t, db, before, "ADD Total int FIRST").Schema
+	equal(t, "a renamed column with capitals", alter(t, db, capitalized, "RENAME COLUMN Total TO sum").Schema.Columns[0].Name, "sum")
 	equal(t, "the key after DROP PRIMARY KEY", alter(t, db, before, "DROP PRIMARY KEY").Schema.PrimaryKey, nil)
 	before.PrimaryKey = &record.PrimaryKey{Columns: []string{"a"}}
 	after := alter(t, db, before, "CHANGE a c int, ADD a int").Schema
