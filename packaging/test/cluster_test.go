@@ -45,7 +45,7 @@ const (
 	installPage   = root + "/web/docs/install.md"
 	installNode   = "## Install a node"
 	clusterPage   = root + "/web/docs/cluster.md"
-	threeHosts    = "## Three hosts"
+	threeHosts    = "## Set up a cluster on three hosts"
 	separateRoles = "## Separate masters and workers"
 	separateHosts = "### On separate hosts"
 	severalNodes  = "## Several nodes on one host"
