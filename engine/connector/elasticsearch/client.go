@@ -270,7 +270,7 @@ func explain(err error, response []byte) error {
 			"convert it with FORMATDATETIME %s",
 			err, fit.InSQL)
 	case bytes.Contains(response, []byte("op_type of create")):
-		return advice.Errorf("%w; a data stream only appends, so remove primary_keys or write to an index", err)
+		return advice.Errorf("%w; a data stream is append-only, so set primary_keys = [] or write to an index", err)
 	}
 	return err
 }
