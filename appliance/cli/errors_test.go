@@ -11,7 +11,8 @@ import (
 func TestAnErrorOnATerminalIsOneSentenceAndARemedy(t *testing.T) {
 	b := newBench(t)
 	db, _ := newShop(b)
-	if _, err := db.Exec("CREATE TABLE named (id INT, v TEXT NOT NULL); CREATE TABLE once (id INT UNIQUE, v TEXT); CREATE TABLE few (id INT)"); err != nil {
+	if _, err := db.Exec("CREATE TABLE named (id INT, v TEXT NOT NULL); CREATE TABLE once (id INT UNIQUE, v TEXT);" +
+		"CREATE TABLE few (id INT); CREATE TABLE numbers (id INT, v INT)"); err != nil {
 		t.Fatal(err)
 	}
 	closed := fmt.Sprintf("127.0.0.1:%d", freeRun(t, 1))
@@ -32,7 +33,7 @@ func TestAnErrorOnATerminalIsOneSentenceAndARemedy(t *testing.T) {
 		"long.csv":    "id,v\n1," + strings.Repeat("x", 40_000) + "\n",
 		"cut.parquet": "PAR1 and nothing else",
 		"cut.zip":     "PK\x03\x04",
-		"value.conf":  job(csv("a.csv", "int"), "Console {}"),
+		"value.conf":  job(csv("a.csv", "int"), table("sqlite:shop.db", "numbers")),
 		"none.conf":   job(csv("none.csv", "int"), "Console {}"),
 		"few.conf":    job(rows, table("sqlite:shop.db", "few")),
 		"once.conf":   job(rows, table("sqlite:shop.db", "once")),

@@ -222,10 +222,14 @@ func (n Names) distinguishes(owner *advice.Message) bool {
 
 // splitContext returns the halves of a message with the format "…: %s", or nil.
 func splitContext(m *advice.Message) (context, cause *advice.Message) {
-	format, found := strings.CutSuffix(m.Text, ": %s")
-	if m.Text == "%s%s" && len(m.Args) == 2 && m.Args[0].Error() == "" { // the reader has no words for the pipeline
-		return &advice.Message{}, m.Args[1]
+	if m.Text == "%s%s" && len(m.Args) == 2 { // an optional context has its own colon
+		prefix := *m.Args[0]
+		if text, found := strings.CutSuffix(prefix.Text, ": "); found || text == "" {
+			prefix.Text = text
+			return &prefix, m.Args[1]
+		}
 	}
+	format, found := strings.CutSuffix(m.Text, ": %s")
 	if !found || len(m.Args) == 0 || m.Action != nil {
 		return nil, nil
 	}
