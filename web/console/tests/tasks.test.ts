@@ -147,7 +147,10 @@ variation('one cursor column for many tables and a rate limit apply to runs, and
   // At this rate, the rows take longer than the test may.
   source.psql("INSERT INTO orders SELECT i, '', i FROM generate_series(4, 50000) i")
   await click('Run now')
-  await page.getByText(/^[1-9]\d\s*rows\/s$/).first().waitFor()
+  await page
+    .getByText(/^[1-9]\d\s*rows\/s$/)
+    .first()
+    .waitFor()
   await menu('Cancel run…')
   await click('Cancel run')
   await status('Canceled')
