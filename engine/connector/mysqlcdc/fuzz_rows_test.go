@@ -124,7 +124,7 @@ func FuzzRows(f *testing.F) {
 		}
 		defer d.Release()
 		var theirs [][]any
-		if suitsGoMySQL(description) {
+		if suitsGoMySQL(description) && !repeatsName(m) {
 			theirs = secondOpinion(packets...)
 		}
 		for n := 0; n <= len(rows); {
@@ -160,6 +160,16 @@ func suitsGoMySQL(description []byte) bool {
 		formatOf(kind, &meta)
 	}
 	return len(kinds) > 0
+}
+
+// repeatsName reports whether two columns have the same name, which no server allows. The decoder finds columns by name, and go-mysql by position.
+func repeatsName(m *tableMap) bool {
+	for i, name := range m.names {
+		if containsFold(m.names[:i], name) {
+			return true
+		}
+	}
+	return false
 }
 
 // tableFor returns a table that has the columns of a map.
