@@ -126,6 +126,10 @@ func keepsOldRows(transform *conf.Node) bool {
 
 // keepsRemovedRows reports whether a capturing source has an option that a mirror would overrule by deleting rows.
 func keepsRemovedRows(source *conf.Node) bool {
+	takesSnapshot := option.Scope{Block: source}.Is("startup.mode", "", "initial")
+	if !takesSnapshot { // nothing warns about the rows that the target already has
+		return true
+	}
 	debezium := source.Get("debezium")
 	return source.Get("bulk-changes") != nil || (debezium != nil && debezium.Value.Lookup("skipped.operations") != nil)
 }

@@ -67,6 +67,7 @@ func TestTheDefaultsLineImpliesOnlyWhatFitsTheJob(t *testing.T) {
 		{streaming, changes, "", table, "keyless-tables mirror schema-changes.enabled triggers types"},
 		{streaming + ", mirror = false, schema-changes = ask", changes, "", table, "keyless-tables triggers types"},
 		{streaming, "MySQL-CDC { bulk-changes = ignore, schema-changes.policy = freeze }", "", table, "keyless-tables triggers types"},
+		{streaming, "MySQL-CDC { startup.mode = latest }", "", table, "keyless-tables schema-changes.enabled triggers types"},
 		{streaming, changes, "FilterRowKind {}", table, "types"},
 		{streaming, changes + "\n" + changes, "", table, "types"},
 		{streaming, changes, "", table + "\nKafka {}", "types"},
@@ -183,13 +184,16 @@ func TestTheWizardMirrorsOnlyIfAsked(t *testing.T) {
 	}
 }
 
-func TestAStarterDoesNotMirror(t *testing.T) {
+func TestAStarterDeletesNeitherRowsNorColumns(t *testing.T) {
 	t.Parallel()
 	var text strings.Builder
 	if err := jobgen.WriteStarter(&text, []*option.Spec{plugin.FindSpec("source", "MySQL-CDC"), plugin.FindSpec("sink", "Jdbc")}, nil); err != nil {
 		t.Fatal(err)
 	}
-	got := effectiveOptions(t, text.String()+"env { job.mode = STREAMING }")
+	got := effectiveOptions(t, text.String())
+	if !slices.Contains(got, `keyless-tables="follow"`) || slices.Contains(got, "schema-changes.enabled=true") {
+		t.Errorf("the job must follow changes and keep columns, but has %v", got)
+	}
 	if !slices.Contains(got, `types="native"`) || slices.Contains(got, "mirror=true") {
 		t.Errorf("got %v", got)
 	}

@@ -61,8 +61,8 @@ func (d Database) followTree() (*conf.Node, error) {
 		if err != nil {
 			return nil, err
 		}
-		if d.Grows && !hasKey(d.Env, schemachange.Key) && source.Get("schema-changes.enabled") == nil {
-			source.Put("schema-changes.enabled", true)
+		if d.Grows && !hasKey(d.Env, schemachange.Key) && source.Get(evolvesKey) == nil {
+			source.Put(evolvesKey, true)
 		}
 		return d.followJob(plugin, source, "${table_name}")
 	}
@@ -84,10 +84,10 @@ func (d Database) followTree() (*conf.Node, error) {
 		"password", t.Password,
 		"table-pattern", tables,
 		"table-exclude-pattern", excluded,
-		"schema-changes.enabled", true,
+		evolvesKey, true,
 	)
 	if slices.ContainsFunc(d.Env, func(f *conf.Field) bool { return f.Key == schemachange.Key }) {
-		source.Remove("schema-changes.enabled")
+		source.Remove(evolvesKey)
 	}
 	if d.Names != nil {
 		source.Remove("table-pattern")

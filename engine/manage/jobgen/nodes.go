@@ -15,6 +15,7 @@ const (
 	maxRejectedKey = "dirty.max-count"
 	retriesKey     = "job.retry.times"
 	rateLimitKey   = "read_limit.rows_per_second"
+	evolvesKey     = "schema-changes.enabled"
 	keylessKey     = "keyless-tables"
 )
 

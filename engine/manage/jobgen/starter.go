@@ -16,7 +16,7 @@ import (
 const fillIn = "FILL IN"
 
 // WriteStarter writes the job file of a chain of plugins, a source first and a sink last. known has options of the source
-// and of transforms, by plugin.
+// and of transforms, by plugin. A CDC job neither mirrors nor drops columns until the user chooses that.
 func WriteStarter(w io.Writer, specs []*option.Spec, known map[string]*conf.Node) error {
 	f := &starter{}
 	f.line("# Fill in the places marked " + fillIn + ", then: seikan check THIS_FILE --sample 5")
@@ -24,13 +24,16 @@ func WriteStarter(w io.Writer, specs []*option.Spec, known map[string]*conf.Node
 	f.line("")
 	f.open("env")
 	f.line(`job.name = "my_job"`)
-	f.line(`job.mode = "BATCH"`)
-	f.line(`defaults = "copy"`)
-	f.line("parallelism = 1")
+	mode := "BATCH"
 	env := conf.ObjectOf(plan.DefaultsKey, plan.CopyDefaults)
-	if plan.IsCapture(specs[0].Name) { // deleting rows is for the user to choose
+	if plan.IsCapture(specs[0].Name) {
+		mode = "STREAMING"
 		env.Put(plan.MirrorKey, false)
 	}
+	env.Put("job.mode", mode)
+	f.line("job.mode = " + strconv.Quote(mode))
+	f.line(`defaults = "copy"`)
+	f.line("parallelism = 1")
 	implied := impliedDefaults(env, specs, known)
 	f.implied = implied["env"]
 	for i := range plan.EnvSpec.Options {
@@ -159,6 +162,8 @@ func (f *starter) option(o *option.Option, example *conf.Field, needed bool) {
 		f.line(strings.ReplaceAll(text, "\n", "\n"+f.indent))
 	case needed:
 		f.line(o.Key + " = " + valueText(o))
+	case o.Key == evolvesKey:
+		f.line(o.Key + " = false")
 	case o.Copy != nil && f.implied.Get(o.Key) != nil:
 		f.line("# " + o.Key + " = " + valueText(&option.Option{Default: o.Copy.Value}))
 	case o.Default == nil && o.Example == "" && len(o.Fields) == 0:
