@@ -57,6 +57,7 @@ func TestWhatIsNotUnderstoodIsAnError(t *testing.T) {
 		{"shorter than expected", [][]byte{packetOf(tableMapEvent, 0, tableID)}},
 		{"shorter than expected", [][]byte{packetOf(queryEvent, 0, "")}},
 		{"shorter than expected", [][]byte{mapPacket("u", oneInt+"\x01\x05")}},
+		{"shorter than expected", [][]byte{mapPacket("u", oneInt+"\x04\x02\x05a")}},
 		{"names 2 of the 1 columns", [][]byte{mapPacket("u", oneInt+"\x04\x04\x01a\x01b")}},
 		{"impossible size", [][]byte{mapPacket("u", "\x01\xf6\x02\x01\x02\x00")}},
 		{"impossible size", [][]byte{mapPacket("u", "\x01\x12\x01\x07\x00")}},

@@ -147,7 +147,17 @@ func parseTableMap(c cursor, mariadb bool) (*tableMap, error) {
 	}
 	for len(c.b) > 0 && !c.bad {
 		field := c.uint(1)
-		m.metadata(field, cursor{b: c.take(c.length())}, mariadb)
+		content := cursor{b: c.take(c.length())}
+		if field != metaColumnName {
+			m.metadata(field, content, mariadb)
+			continue
+		}
+		for len(content.b) > 0 && !content.bad {
+			m.names = append(m.names, string(content.take(content.length())))
+		}
+		if content.bad {
+			return nil, errShort
+		}
 	}
 	if c.bad || meta.bad || len(kinds) == 0 {
 		return nil, errShort
@@ -224,10 +234,6 @@ func (m *tableMap) metadata(field uint64, c cursor, mariadb bool) {
 		m.enumerate(m.ofKind(typeSet), c)
 	case metaEnumMembers:
 		m.enumerate(m.ofKind(typeEnum), c)
-	case metaColumnName:
-		for len(c.b) > 0 && !c.bad {
-			m.names = append(m.names, string(c.take(c.length())))
-		}
 	}
 }
 
