@@ -100,6 +100,24 @@ func outOfSyncDifferences(tables []plugin.TableStatus) (out []report.Difference)
 	return out
 }
 
+// unfinishedResyncs describes the tables that an ended attempt was still copying again. A running attempt leaves them out of its
+// report, so that a routine repair fires no alert.
+func unfinishedResyncs(tables []plugin.TableStatus) (out []report.Difference) {
+	for _, t := range tables {
+		if isResync := t.State == plugin.TableCopying && t.Reason != ""; !isResync {
+			continue
+		}
+		out = append(out, report.Difference{
+			Code:    report.OutOfSync,
+			Table:   t.Table,
+			Cause:   "the job stopped during a resync of the table, so its target may differ",
+			Remedy:  "resume the job to finish the resync",
+			Example: fault.Truncate(t.Reason, fault.LongestReason),
+		})
+	}
+	return out
+}
+
 var (
 	viewRejected = advice.Do(advice.ViewRejected, "seikan job rejected lists the rows with their errors")
 
