@@ -19,6 +19,8 @@ import (
 type publication struct {
 	name string
 	own  bool // Seikan creates it, and adds tables
+	// explicit indicates that the job file names it, as the files of other jobs may.
+	explicit bool
 }
 
 // statement returns the one that adds tables to the publication, which exists or not.

@@ -40,7 +40,7 @@ func (db *database) retained() string {
 // dropStatement returns the statements that drop the slot, and the publication if it exists for that slot.
 func (db *database) dropStatement() string {
 	drop := fmt.Sprintf("SELECT pg_drop_replication_slot(%s);", literal(db.slot))
-	if db.publication.own && db.publication.name == db.slot {
+	if db.publication.own && !db.publication.explicit {
 		drop += " DROP PUBLICATION IF EXISTS " + quoted(db.publication.name) + ";"
 	}
 	return drop

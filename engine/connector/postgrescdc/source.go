@@ -63,6 +63,7 @@ func newDatabase(job plugin.Job, opts *option.Values) (*database, jdbcsource.Cap
 	if d := opts.Object("debezium"); d != nil {
 		if name := d.String("publication.name"); name != "" {
 			db.publication.name = name
+			db.publication.explicit = true
 		}
 		db.publication.own = db.publication.own && d.String("publication.autocreate.mode") != disabled
 	}
