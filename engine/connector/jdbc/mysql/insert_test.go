@@ -161,3 +161,17 @@ func TestAPipelineStopsAtItsFirstFailure(t *testing.T) {
 	driverOf(t, s).answers["question"] = 1
 	s.Check("answers after a reset")(driverOf(t, s).ResetSession(ctx), driverOf(t, s).Answers())
 }
+
+func TestADefaultKeepsItsBackslashesInEveryMode(t *testing.T) {
+	onBoth(t, func(t *testing.T, s *replaytest.Session, d server) {
+		const value = `é\n`
+		for _, mode := range []string{"", "NO_BACKSLASH_ESCAPES"} {
+			s.Exec("SET sql_mode = '" + mode + "'; CREATE TABLE t (id int); INSERT INTO t VALUES (1)")
+			for i, typ := range []string{"VARCHAR(9) CHARACTER SET latin1", "LONGTEXT"} {
+				s.Exec(fmt.Sprintf("ALTER TABLE t ADD c%d %s DEFAULT %s", i, typ, d.Constant(value, typ)))
+				s.Want(value, fmt.Sprintf("SELECT c%d FROM t", i))
+			}
+			s.Exec("DROP TABLE t")
+		}
+	})
+}

@@ -189,12 +189,18 @@ func (family) Constant(value, typ string) string {
 	if strings.EqualFold(typ, "bit(1)") && (value == "0" || value == "1") { // a text would stand for its bytes
 		return value
 	}
-	value = "'" + strings.NewReplacer("'", "''", `\`, `\\`).Replace(value) + "'"
 	typ = strings.ToUpper(typ)
-	if strings.HasSuffix(typ, "TEXT") || typ == "JSON" {
-		return "(" + value + ")"
+	needsExpression := strings.HasSuffix(typ, "TEXT") || typ == "JSON"
+	dependsOnMode := strings.Contains(value, `\`) // see NO_BACKSLASH_ESCAPES
+	switch {
+	case needsExpression && dependsOnMode: // the server would store a hexadecimal literal as a quoted one
+		return fmt.Sprintf("(CONVERT(UNHEX('%x') USING utf8mb4))", value)
+	case dependsOnMode:
+		return fmt.Sprintf("_utf8mb4 X'%x'", value)
+	case needsExpression:
+		return "(" + sqltext.String(value, sqltext.MySQL) + ")"
 	}
-	return value
+	return sqltext.String(value, sqltext.MySQL)
 }
 
 // Retype repeats everything that belongs to the column, since it would be lost.
