@@ -189,7 +189,11 @@ func sentencesOf(problems conf.Diagnostics) []string {
 func printVerdicts(t *terminal, results []checkedFile) {
 	counts := map[string]int{}
 	for _, f := range results {
-		counts[f.Verdict]++
+		if f.Verdict == verdictRuns && len(f.NotChecked) > 0 {
+			counts[verdictUnknown]++
+		} else {
+			counts[f.Verdict]++
+		}
 		fmt.Fprintln(t.out, withoutControls(f.File+": "+f.line()))
 	}
 	fmt.Fprintf(t.err, "%s: %d as in SeaTunnel, %d with other output, %d cannot run, %d not fully checked. For all details, add -o json.\n",
