@@ -33,9 +33,9 @@ func knownCommand(c *cobra.Command, args []string) error {
 	c.SuggestionsMinimumDistance = 2
 	err := fmt.Errorf("unknown command %q for %s", args[0], c.CommandPath())
 	if near := c.SuggestionsFor(args[0]); len(near) > 0 {
-		err = fmt.Errorf("%w; did you mean %q?", err, near[0])
+		return coded{exitUsage, fmt.Errorf("%w; did you mean %q?", err, near[0])}
 	}
-	return coded{exitUsage, err}
+	return coded{exitUsage, fmt.Errorf("%w; see %s --help", err, c.CommandPath())}
 }
 
 // exactlyOne is for commands that take one argument.

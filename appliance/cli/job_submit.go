@@ -77,7 +77,7 @@ func acceptFile(c *cobra.Command, t *terminal, s *scope, variables *[]string, ou
 		case c.Flags().Changed(outageFlag):
 			return coded{exitUsage, errors.New("--outage-timeout needs --key, or a saved job and --wait")}
 		case !isFile || !s.cluster():
-			return onName(c, args)
+			return explainNotRun(onName(c, args), args, isFile)
 		case flag < 0: // a saved job with this name comes first, whatever files the working directory has
 			err := ask(c.Context(), t, *s.clusterTarget, api.MethodSavedShow, savedjob.Ref{Name: args[0]}, new(savedjob.Details))
 			if err == nil {
@@ -90,6 +90,21 @@ func acceptFile(c *cobra.Command, t *terminal, s *scope, variables *[]string, ou
 		return r.send(c.Context(), t, *s.clusterTarget, args[0], *output)
 	}
 	return c
+}
+
+// explainNotRun rewords the error of seikan jobs run for an argument that looks like a file, and is not the name of a saved job.
+func explainNotRun(err error, args []string, isFile bool) error {
+	if failed, ok := errors.AsType[coded](err); !ok || failed.code != exitNotFound || len(args) != 1 {
+		return err
+	}
+	name := printable(args[0])
+	switch {
+	case isFile:
+		return coded{exitNotFound, fmt.Errorf("job %s is not scheduled; to run the file, use seikan run, or add -m cluster", name)}
+	case filepath.Ext(name) != "":
+		return coded{exitNotFound, fmt.Errorf("job file or saved job %s not found; check the path or the name", name)}
+	}
+	return err
 }
 
 // runScripted is seikan jobs run with --key, or for a saved job with --wait. A saved job comes before a file of the same name.

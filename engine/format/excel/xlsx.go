@@ -33,7 +33,7 @@ func (b *book) xlsx(at io.ReaderAt, size int64) error {
 	files, err := zip.NewReader(at, size)
 	if err != nil {
 		if errors.Is(err, zip.ErrFormat) {
-			err = retry.Permanent(fmt.Errorf("it is not an .xlsx workbook: %w", err))
+			err = retry.Permanent(fmt.Errorf("it is not an .xlsx workbook, or it is truncated (%w); get a complete copy of it", err))
 		}
 		return err
 	}

@@ -44,10 +44,30 @@ func (s *sink) dataError(what, path string, err error) error {
 		err = withPublicReason(err)
 	}
 	step := advice.New("%s %s", advice.Plain(what), name)
-	for _, front := range []advice.Front{advice.Copy, advice.Local, advice.Cluster} { // only logs need the staging path
+	for _, front := range commandFronts {
 		step = step.For(front, "writing to %s", advice.Place(s.dir))
 	}
-	return explainWrite(advice.Errorf("%s: %w", step, err))
+	return explainWrite(advice.Errorf("%s: %w", step, withoutPathIfFull(err)))
+}
+
+// commandFronts do not show staging paths, which only logs need.
+var commandFronts = []advice.Front{advice.Copy, advice.Local, advice.Cluster}
+
+// withoutPathIfFull reduces the error of a full file system to its reason for commandFronts.
+func withoutPathIfFull(err error) error {
+	reason, ok := errors.AsType[syscall.Errno](err)
+	if !ok || !isFull(reason) {
+		return err
+	}
+	message := advice.New("%s", advice.Of(err))
+	for _, front := range commandFronts {
+		message = message.For(front, "%s", advice.Plain(reason))
+	}
+	return reworded{message, err}
+}
+
+func isFull(err error) bool {
+	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) || errors.Is(err, syscall.EFBIG)
 }
 
 // withPublicReason separates the reason that the operating system gives from the paths before it.
@@ -65,9 +85,10 @@ func withPublicReason(err error) error {
 
 func explainWrite(err error) error {
 	switch {
-	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT), errors.Is(err, syscall.EFBIG):
-		return advice.Errorf("%w; free space there or %s and path to a larger file system; committed files are kept",
-			advice.AboutSetup(err), advice.Set("tmp_path", ""))
+	case isFull(err):
+		move := advice.New("%s and path to a larger file system", advice.Set("tmp_path", "")).
+			For(advice.Copy, "choose a target on a larger file system")
+		return advice.Errorf("%w; free space there or %s; committed files are kept", advice.AboutSetup(err), move)
 	case permanent(err):
 		return retry.Permanent(err)
 	}

@@ -263,6 +263,9 @@ func (d files) LedgerDDL(table string) string {
 }
 
 func (d files) Hint(err error, _ string) *advice.Message {
+	if e, ok := errors.AsType[*sqlite.Error](err); ok && e.Code() == sqlite3.SQLITE_NOTADB {
+		return advice.New("check that the path names an unencrypted SQLite file")
+	}
 	if d.Classify(err) != dialect.Locked {
 		return nil
 	}
