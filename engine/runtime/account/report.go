@@ -100,14 +100,14 @@ func outOfSyncDifferences(tables []plugin.TableStatus) (out []report.Difference)
 	return out
 }
 
-// unfinishedResyncs describes the tables that an ended attempt was still copying again. A running attempt leaves them out of its
-// report, so that a routine repair fires no alert.
-func unfinishedResyncs(tables []plugin.TableStatus) (out []report.Difference) {
-	for _, t := range tables {
+// ReportUnfinishedResyncs adds the tables that are being copied again to the report. It is for a job that stops: while the job runs,
+// a routine repair must not fire an alert.
+func (a *Account) ReportUnfinishedResyncs() {
+	for _, t := range a.coordinator.TableStates() {
 		if isResync := t.State == plugin.TableCopying && t.Reason != ""; !isResync {
 			continue
 		}
-		out = append(out, report.Difference{
+		a.Unenforced.Add(report.Difference{
 			Code:    report.OutOfSync,
 			Table:   t.Table,
 			Cause:   "the job stopped during a resync of the table, so its target may differ",
@@ -115,7 +115,6 @@ func unfinishedResyncs(tables []plugin.TableStatus) (out []report.Difference) {
 			Example: fault.Truncate(t.Reason, fault.LongestReason),
 		})
 	}
-	return out
 }
 
 var (

@@ -70,9 +70,7 @@ func (a *Account) StoreLastReport(ctx context.Context) {
 	if a.cfg.StoreReport == nil {
 		return
 	}
-	r := a.Report()
-	r.Differences = report.Merge(r.Differences, unfinishedResyncs(a.coordinator.TableStates()))
-	if err := a.storeReport(ctx, r); err != nil {
+	if err := a.storeReport(ctx, a.Report()); err != nil {
 		a.cfg.Log.Warn("the stored report of the run is not up to date", "error", err)
 	}
 }

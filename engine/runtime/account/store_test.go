@@ -39,6 +39,7 @@ func TestAJobThatStopsDuringAResyncReportsTheTable(t *testing.T) {
 	if running := a.Report().Differences; len(running) > 0 {
 		t.Errorf("the running job reports %v", running)
 	}
+	a.ReportUnfinishedResyncs()
 	a.StoreLastReport(t.Context())
 	if len(stored) != 1 || stored[0].Table != "again" || stored[0].Code != report.OutOfSync {
 		t.Errorf("the stopped job reports %v", stored)
