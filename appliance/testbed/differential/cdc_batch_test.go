@@ -71,7 +71,15 @@ func copyBothWays(t *testing.T, r *rand.Rand, from, followed, batch server) {
 	from.run(t, during)
 	j.catchUp()
 	j.kill()
-	for _, args := range [][]string{append(j.command, "--cutover"), append([]string{"copy", from.url(), batch.url()}, options...)} {
+	cutover := append(j.command, "--cutover")
+	if _, emptiesNullArrays := followed.(clickHouse); emptiesNullArrays && from.family() == "PostgreSQL" {
+		out, err := testbed.Command(t, j.dir, cutover...).CombinedOutput()
+		if err == nil || !strings.Contains(string(out), "accept the values with --verify=false") {
+			t.Fatalf("the cutover does not stop at the changed values: %v\n%s", err, out)
+		}
+		cutover = append(cutover, "--verify=false")
+	}
+	for _, args := range [][]string{cutover, append([]string{"copy", from.url(), batch.url()}, options...)} {
 		if out, err := testbed.Command(t, j.dir, args...).CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v\n%s", args, err, out)
 		}

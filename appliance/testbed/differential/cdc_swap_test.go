@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -215,7 +214,7 @@ func neverSwap(t *testing.T, address string) {
 			case "unmirrored":
 				text += "\nenv { mirror = false }"
 			case "appended":
-				text = keylessOption.ReplaceAllString(text, "keyless-tables = append")
+				text = strings.Replace(text, "Postgres-CDC {", "Postgres-CDC {\nkeyless-tables = append\n", 1)
 			case "shared":
 				const second = "sink {\nClickhouse { host = %q, database = shared, table = audit, username = default, password = \"\" }"
 				text = strings.Replace(text, "sink {", fmt.Sprintf(second, strings.TrimPrefix(address, "http://")), 1)
@@ -235,8 +234,6 @@ func neverSwap(t *testing.T, address string) {
 		})
 	}
 }
-
-var keylessOption = regexp.MustCompile(`keyless-tables\W+follow"?`)
 
 // swapIndexes kills the swaps that follow changes of a type, and changes a table without a key.
 func swapIndexes(t *testing.T, to store) {
