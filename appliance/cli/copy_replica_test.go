@@ -12,6 +12,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"seikan/appliance/testbed/kafkatopic"
 )
 
 func TestTopicsFillTablesWithForeignKeys(t *testing.T) {
@@ -83,7 +85,7 @@ func TestTheMessagesOfDebeziumFillEqualTables(t *testing.T) {
 		t.Fatal(err)
 	}
 	prefix := r.source.name
-	if _, err := kadm.NewClient(r.client).CreateTopics(t.Context(), 1, 1, nil, prefix+".customers", prefix+".orders", prefix+".large"); err != nil {
+	if err := kafkatopic.Create(t.Context(), r.client, 1, prefix+".customers", prefix+".orders", prefix+".large"); err != nil {
 		t.Fatal(err)
 	}
 	for line := range strings.Lines(string(messages)) {

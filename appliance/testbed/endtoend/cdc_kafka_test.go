@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/appliance/testbed/kafkatopic"
 	"seikan/appliance/testbed/parts"
 )
 
@@ -49,11 +49,11 @@ func newTopics(t *testing.T, broker, prefix string) map[string]string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	admin, topics := kadm.NewClient(client), map[string]string{}
+	topics := map[string]string{}
 	t.Cleanup(client.Close)
 	for table := range liveTables {
 		topics[table] = prefix + table
-		if _, err := admin.CreateTopic(t.Context(), 1, 1, nil, topics[table]); err != nil {
+		if err := kafkatopic.Create(t.Context(), client, 1, topics[table]); err != nil {
 			t.Fatal(err)
 		}
 	}

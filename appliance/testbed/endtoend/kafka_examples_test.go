@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/appliance/testbed/kafkatopic"
 	"seikan/appliance/testbed/parts"
 )
 
@@ -32,7 +33,7 @@ func TestKafkaExamples(t *testing.T) {
 	admin := kadm.NewClient(client)
 	topics := []string{"orders" + suffix, "orders_copy" + suffix, "customers" + suffix, "shop.public.customers" + suffix}
 	defer func() { _, _ = admin.DeleteTopics(t.Context(), topics...) }() // leftovers harm nobody
-	if _, err := admin.CreateTopics(t.Context(), 2, 1, nil, topics...); err != nil {
+	if err := kafkatopic.Create(t.Context(), client, 2, topics...); err != nil {
 		t.Fatal(err)
 	}
 	db, err := pgx.Connect(t.Context(), e["POSTGRES_URL"])

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/appliance/testbed/kafkatopic"
 	"seikan/appliance/testbed/parts"
 )
 
@@ -82,8 +83,8 @@ func topicShelf(t *testing.T, name, address, format string, messages func(i int)
 	from, to := name+"_source", name+"_target"
 	create := func(topic string) {
 		t.Helper()
-		if _, err := admin.CreateTopic(t.Context(), 3, 1, nil, topic); err != nil {
-			t.Fatalf("create topic %s: %v", topic, err)
+		if err := kafkatopic.Create(t.Context(), client, 3, topic); err != nil {
+			t.Fatal(err)
 		}
 	}
 	return &shelf{

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/kafkatopic"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
@@ -160,8 +161,7 @@ func checkTopicOfRecords(s *site, source *database, moved []string) {
 	named := newTopic(t, 1)
 	filled := &topic{name: named.name + ".handover.a", client: named.client}
 	admin := kadm.NewClient(named.client)
-	_, err := admin.CreateTopic(t.Context(), 1, 1, nil, filled.name)
-	check(t, err)
+	check(t, kafkatopic.Create(t.Context(), named.client, 1, filled.name))
 	check(t, filled.produce(0, 0, 0))
 	into := func(topic string) string {
 		const format = "format = compatible_debezium_json"

@@ -14,10 +14,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/kafkatopic"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/wait"
 )
@@ -204,8 +204,7 @@ func newTopic(t *testing.T, partitions int32) *topic {
 	check(t, err)
 	t.Cleanup(client.Close)
 	k := &topic{name: newName(), brokers: brokers, client: client}
-	_, err = kadm.NewClient(client).CreateTopic(t.Context(), partitions, 1, nil, k.name)
-	check(t, err)
+	check(t, kafkatopic.Create(t.Context(), client, partitions, k.name))
 	return k
 }
 

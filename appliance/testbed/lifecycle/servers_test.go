@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/kafkatopic"
 	"seikan/appliance/testbed/lakes"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/pymongo"
@@ -168,8 +169,7 @@ func (p *play) newTopic(name string) *topic {
 		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.MetadataMinAge(100*time.Millisecond), kgo.UnknownTopicRetries(-1))
 	p.check(err)
 	p.Cleanup(client.Close)
-	_, err = kadm.NewClient(client).CreateTopic(p.Context(), 1, 1, nil, name)
-	p.check(err)
+	p.check(kafkatopic.Create(p.Context(), client, 1, name))
 	p.Cleanup(func() {
 		_, err := kadm.NewClient(client).DeleteTopic(p.Context(), name)
 		p.check(err)

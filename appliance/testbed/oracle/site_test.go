@@ -22,6 +22,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/appliance/testbed/kafkatopic"
 	"seikan/appliance/testbed/parts"
 	"seikan/engine/jobfile/conf"
 )
@@ -211,7 +212,7 @@ func (s *site) createTopic(ctx context.Context, name string, content []byte) err
 	if err := json.Unmarshal(content, &messages); err != nil {
 		return err
 	}
-	if _, err := kadm.NewClient(s.client).CreateTopic(ctx, 1, 1, nil, name); err != nil {
+	if err := kafkatopic.Create(ctx, s.client, 1, name); err != nil {
 		return err
 	}
 	var records []*kgo.Record

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/kafkatopic"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/wait"
 )
@@ -36,8 +37,7 @@ func continueKafka(t *testing.T, s *site) {
 	t.Cleanup(client.Close)
 	admin := kadm.NewClient(client)
 	for _, topic := range []string{from, to} {
-		_, err := admin.CreateTopic(t.Context(), partitions, 1, nil, topic)
-		must(t, err)
+		must(t, kafkatopic.Create(t.Context(), client, partitions, topic))
 		t.Cleanup(func() {
 			_, err := admin.DeleteTopic(context.Background(), topic)
 			must(t, err)
@@ -105,8 +105,7 @@ func restoreChanges(t *testing.T, s *site) {
 	must(t, err)
 	t.Cleanup(client.Close)
 	admin := kadm.NewClient(client)
-	_, err = admin.CreateTopic(t.Context(), 2, 1, nil, topic)
-	must(t, err)
+	must(t, kafkatopic.Create(t.Context(), client, 2, topic))
 	t.Cleanup(func() {
 		_, err := admin.DeleteTopic(context.Background(), topic)
 		must(t, err)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
+	"seikan/appliance/testbed/kafkatopic"
 	"seikan/appliance/testbed/parts"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/plugintest"
@@ -227,11 +228,10 @@ func TestFormsListTopics(t *testing.T) {
 	}
 	defer client.Close()
 	admin := kadm.NewClient(client)
-	if _, err := admin.CreateTopics(t.Context(), 1, 1, nil, "client-Listed-1", "client-listed-2"); err != nil {
+	if err := kafkatopic.Create(t.Context(), client, 1, "client-Listed-1", "client-listed-2"); err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _, _ = admin.DeleteTopics(t.Context(), "client-Listed-1", "client-listed-2") }()
-	awaitTopics(t, client, "client-Listed-1", "client-listed-2")
 	for _, kind := range []string{"source", "sink"} {
 		found, err := plugintest.Connect(t, kind, "Kafka", fmt.Sprintf("bootstrap.servers = %q", e["KAFKA_ADDR"]), "CLIENT-LISTED", nil)
 		if err != nil || strings.Join(found.Tables, " ") != "client-Listed-1 client-listed-2" || found.Option != "topic" || !strings.HasPrefix(found.System, "Kafka 3.") {

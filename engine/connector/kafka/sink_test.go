@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"seikan/appliance/testbed/kafkatopic"
 	"seikan/appliance/testbed/parts"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
@@ -27,16 +27,9 @@ func newTarget(t testing.TB, partitions int32) *target {
 		t.Fatal(err)
 	}
 	g := &target{t: t, broker: broker, topic: name, client: client}
-	req := kmsg.NewPtrCreateTopicsRequest()
-	topic := kmsg.NewCreateTopicsRequestTopic()
-	topic.Topic = name
-	topic.NumPartitions = partitions
-	topic.ReplicationFactor = 1
-	req.Topics = append(req.Topics, topic)
-	if resp, err := req.RequestWith(t.Context(), client); err != nil || resp.Topics[0].ErrorCode != 0 {
-		t.Fatalf("create topic %s: %+v, %v", name, resp, err)
+	if err := kafkatopic.Create(t.Context(), client, partitions, name); err != nil {
+		t.Fatal(err)
 	}
-	awaitTopics(t, client, name)
 	t.Cleanup(func() {
 		g.delete(name)
 		client.Close()

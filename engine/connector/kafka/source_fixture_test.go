@@ -8,13 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"seikan/appliance/testbed/wait"
-
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"seikan/appliance/testbed/kafkatopic"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
@@ -39,39 +36,17 @@ func (b *broker) topic(partitions int32) string {
 
 func (b *broker) create(name string, partitions int32) {
 	b.t.Helper()
-	if _, err := b.admin.CreateTopic(b.t.Context(), partitions, 1, nil, name); err != nil {
-		b.t.Fatalf("create topic %s: %v", name, err)
+	if err := kafkatopic.Create(b.t.Context(), b.client, partitions, name); err != nil {
+		b.t.Fatal(err)
 	}
 	b.t.Cleanup(func() { _, _ = b.admin.DeleteTopics(context.Background(), name) })
-	awaitTopics(b.t, b.client, name)
 }
 
-// delete deletes a topic, and waits until the broker has forgotten it. The controller answers before.
 func (b *broker) delete(name string) {
 	b.t.Helper()
-	if _, err := b.admin.DeleteTopic(b.t.Context(), name); err != nil {
-		b.t.Fatalf("delete topic %s: %v", name, err)
+	if err := kafkatopic.Delete(b.t.Context(), b.client, name); err != nil {
+		b.t.Fatal(err)
 	}
-	awaitTopicCode(b.t, b.client, name, kerr.UnknownTopicOrPartition.Code)
-}
-
-// awaitTopics waits until the broker knows new topics. The controller answers before.
-func awaitTopics(t testing.TB, client *kgo.Client, names ...string) {
-	t.Helper()
-	for _, name := range names {
-		awaitTopicCode(t, client, name, 0)
-	}
-}
-
-// awaitTopicCode waits until the broker's metadata of a topic has an error code.
-func awaitTopicCode(t testing.TB, client *kgo.Client, name string, code int16) {
-	t.Helper()
-	wait.For(t, fmt.Sprintf("the broker has error code %d for topic %s", code, name), func() bool {
-		request := kmsg.NewPtrMetadataRequest()
-		request.Topics = []kmsg.MetadataRequestTopic{{Topic: &name}}
-		answer, err := request.RequestWith(t.Context(), client)
-		return err == nil && len(answer.Topics) == 1 && answer.Topics[0].ErrorCode == code
-	})
 }
 
 // send writes messages to one partition.
