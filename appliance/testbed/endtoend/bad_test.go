@@ -216,7 +216,7 @@ env { parallelism = 2, job.retry.times = 1, job.retry.interval.seconds = 0 }
 source { FakeSource { row.num = 200000, string.length = 20, schema { table = t, fields { id = bigint, name = string } } } }
 sink { LocalFile { path = "$DIR/disk/out", tmp_path = "$DIR/disk/tmp", file_format_type = %s
   %s } }`, format, fileFormats[format].write))
-			e.refused(t, 1, "no space left on device", p.path("disk", "tmp"))
+			e.refused(t, 1, "writing to "+p.path("disk", "out")+": no space left on device", "set tmp_path")
 			if got := p.files("disk"); !slices.Equal(got, []string{"out/before.csv"}) {
 				t.Errorf("the disk holds %q", got)
 			}
