@@ -87,3 +87,14 @@ func TestAnErrorOnATerminalIsOneSentenceAndARemedy(t *testing.T) {
 		reader.Follow(fmt.Sprintf("```\n$ seikan %s || echo failed\nerror…: %s\nfailed\n```", c[0], c[1]))
 	}
 }
+
+func TestOnlyARedirectedErrorOfAClusterNamesThePipeline(t *testing.T) {
+	b := newBench(t)
+	c := b.startDev(1)
+	file := b.file("assert.conf", failing)
+	c.run("jobs", "run", file, "--wait", "-m", "cluster").check(t, 1, nil, []string{"failed: pipeline 1: "})
+
+	reader := manual.NewReader(t)
+	command := fmt.Sprintf("SEATUNNEL_HOME=%s/node-1 seikan jobs run %s --wait -m cluster", c.dir, file)
+	reader.Follow("```\n$ " + command + " || echo failed\n…\nerror: the Assert target: …MIN_ROW…\n…\nfailed\n```")
+}

@@ -73,10 +73,12 @@ func (t *terminal) vertexName(name string) string {
 
 // say prints a message to the error output, after a label such as "error:".
 func (t *terminal) say(label string, message error) {
+	reader := t.reader()
 	if t.concise && label == "error:" {
-		message = t.reader().Concise(message)
+		reader.Names = cmp.Or(reader.Names, &wording.Names{}) // only scripts need the engine's names of sources and sinks
+		message = reader.Concise(message)
 	}
-	_, _ = t.err.write(fmt.Appendln(nil, label, t.render(message))) // there is nowhere else to report to
+	_, _ = t.err.write(fmt.Appendln(nil, label, t.renderFor(reader, message))) // there is nowhere else to report to
 }
 
 // eventsOfJob is jobStore.Events.
@@ -85,17 +87,17 @@ type eventsOfJob func(ctx context.Context, id string, after int64, limit int) ([
 // errorOf returns the error of a job with the parts that its events have. If they cannot be read, the text has to do.
 func errorOf(ctx context.Context, events eventsOfJob, j state.Job) error {
 	const pageSize = 1000
-	var parts advice.Packed
+	var cause state.Event
 	for after := int64(0); ; {
 		page, err := events(ctx, j.ID, after, pageSize)
 		for _, e := range slices.Backward(page) {
 			if e.Explains(j.RunNo, j.Error) {
-				parts = e.Parts()
+				cause = e
 				break
 			}
 		}
 		if err != nil || len(page) < pageSize {
-			return parts.In(j.Error)
+			return cause.Explanation(j.Error)
 		}
 		after = page[len(page)-1].ID
 	}

@@ -198,6 +198,22 @@ func (e Event) Parts() advice.Packed {
 	return f.Parts
 }
 
+// InPipeline returns the words that a run's error has before the error of one of its pipelines.
+func InPipeline(id int) *advice.Message { return advice.New("pipeline %d: ", id) }
+
+// Explanation returns the error of a run, for which Explains is true, with the event's pipeline and parts.
+func (e Event) Explanation(runError string) *advice.Message {
+	var f struct{ Pipeline int }
+	if json.Unmarshal([]byte(e.Detail), &f) != nil {
+		return advice.Text(runError)
+	}
+	pipeline := InPipeline(f.Pipeline)
+	if cause, found := strings.CutPrefix(runError, pipeline.Error()); found {
+		return advice.New("%s%s", pipeline, e.Parts().In(cause))
+	}
+	return e.Parts().In(runError)
+}
+
 // Cause returns one line that says why a run ended with an error: the root cause if it is recorded, otherwise the start of the error.
 func (j *Jobs) Cause(ctx context.Context, jobID string, runNo int64, message string) (string, error) {
 	if message == "" {

@@ -16,11 +16,16 @@ import (
 // stored messages. A context without a rule is never left out.
 const (
 	ofOption     = "option %s of %s"
+	ofPipeline   = "pipeline %s"
+	ofCommit     = "commit of checkpoint %s"
 	preparing    = "prepare %s"
 	rowRefused   = "%s rejected the row"
 	badStatement = "%s statement failed"
 	expecting    = "expected %s"
 )
+
+// internalSteps are the contexts that tell a person nothing.
+var internalSteps = []string{ofPipeline, ofCommit, preparing, rowRefused}
 
 // The headlines that a rule asks for.
 const (
@@ -146,7 +151,7 @@ func (s *shortener) absorb(context *advice.Message, at *scene) bool {
 		return false
 	case context.Text == ofOption:
 		at.owner = context
-	case context.Text == "", context.Text == preparing, context.Text == rowRefused:
+	case context.Text == "", slices.Contains(internalSteps, context.Text):
 	case headlines[context.Text] != "":
 		at.headline = reworded(headlines[context.Text])
 	case context.Text == "%s %s" && context.Args[1].Kind == advice.KindPlace: // a file sink's verb and path

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/pause"
 	"seikan/engine/foundation/retry"
@@ -371,7 +372,7 @@ func (c *Coordinator) commit(ctx context.Context) {
 		})
 		if err != nil {
 			if ctx.Err() == nil {
-				c.Tell(Broken{fmt.Errorf("commit of checkpoint %d: %w", d.Checkpoint, err)})
+				c.Tell(Broken{advice.Errorf("commit of checkpoint %d: %w", d.Checkpoint, err)})
 			}
 			return
 		}

@@ -47,7 +47,7 @@ func (r *LocalRun) runPipeline(ctx context.Context, p *plan.Pipeline) pipelineEn
 		storeErr = errors.Join(storeErr, historyErr)
 		wait, giveUp := policy.after(history)
 		if retry.IsPermanent(runErr) || giveUp || storeErr != nil {
-			where := advice.New("pipeline %d: ", p.ID).For(advice.Copy, "").For(advice.Local, "")
+			where := state.InPipeline(p.ID).For(advice.Copy, "").For(advice.Local, "")
 			return pipelineEnd{err: advice.Errorf("%s%w", where, errors.Join(runErr, storeErr))}
 		}
 		log.Warn("pipeline failed; retrying", "error", runErr, "retry", history.Failures, "of", policy.times, "delay", wait)

@@ -2,7 +2,6 @@ package master
 
 import (
 	"cmp"
-	"fmt"
 
 	"seikan/db/state"
 	"seikan/engine/runtime/rpc"
@@ -107,7 +106,7 @@ func (d *decider) restart(j JobSnapshot, p PipelineSummary, attempt PipelineSnap
 		if j.Summary.Binding != nil {
 			where = "on node " + j.home().name() + ": "
 		}
-		d.fail(j, fmt.Sprintf("pipeline %d: %s%s", p.ID, where, attempt.Row.Error), nil)
+		d.fail(j, state.InPipeline(p.ID).Error()+where+attempt.Row.Error, nil)
 		return
 	}
 	if !d.allStopped(j, p.ID, attempt) {
