@@ -145,7 +145,7 @@ func missingPlugins(b *strings.Builder) {
 			replaced[e.Instead] = append(replaced[e.Instead], e.Name)
 		}
 	}
-	b.WriteString("\n## Not supported\n\nSeaTunnel 2.3.9 has these plugins, Seikan does not. A job file with one of them is rejected.\n\n| Plugin | Instead |\n|---|---|\n")
+	b.WriteString("\n## Not supported\n\nThese connectors and transforms of SeaTunnel 2.3.9 are not built in. Run a connector [from its jar](../connectors/hosted.md), or use\nthe alternative below.\n\n| Plugin | Instead |\n|---|---|\n")
 	for _, instead := range order {
 		fmt.Fprintf(b, "| %s | %s |\n", strings.Join(slices.Compact(replaced[instead]), ", "), cell(instead))
 	}

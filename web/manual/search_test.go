@@ -40,6 +40,20 @@ func TestKeywordsLeadToAUsefulSection(t *testing.T) {
 	}
 }
 
+func TestAUsefulSectionIsInTheShortList(t *testing.T) {
+	t.Parallel()
+	for question, useful := range map[string]string{
+		"copy all tables":                  "copy-database#copy-a-database",
+		"truncate target table":            "job-files#save-modes",
+		"rolling upgrade rollback":         "upgrade#upgrade",
+		"seatunnel unsupported connectors": "reference#not-supported",
+	} {
+		if list := addressesOf(Search(question, ShortList)); !slices.Contains(list, useful) {
+			t.Errorf("%q lists %v, want %s", question, list, useful)
+		}
+	}
+}
+
 func TestAListHasTheGuidesFirst(t *testing.T) {
 	t.Parallel()
 	for _, question := range []string{"timeout", "kerberos", "compression", "batch size"} {
