@@ -44,6 +44,8 @@ func TestAUsefulSectionIsInTheShortList(t *testing.T) {
 	t.Parallel()
 	for question, useful := range map[string]string{
 		"copy all tables":                  "copy-database#copy-a-database",
+		"check seatunnel compatibility":    "switch#check-the-job-files",
+		"upgrade version":                  "upgrade#upgrade",
 		"truncate target table":            "job-files#save-modes",
 		"rolling upgrade rollback":         "upgrade#upgrade",
 		"seatunnel unsupported connectors": "reference#not-supported",
