@@ -260,7 +260,7 @@ func (f *followRun) watch(ctx context.Context, t *terminal, jobs *state.Jobs, ru
 		return readResult
 	}
 	if f.slot != "" {
-		fmt.Fprintf(t.err, "note: the source keeps the replication slot and the publication %s until the cutover; while the copy is stopped, its WAL grows\n", f.slot)
+		fmt.Fprintf(t.err, "note: the source keeps the replication slot %s and its publication until the cutover; while the copy is stopped, its WAL grows\n", f.slot)
 	} else {
 		fmt.Fprintln(t.err, "note: nothing is created in the source; a stopped copy can be resumed as long as the server keeps its binary log or oplog")
 	}

@@ -96,12 +96,19 @@ type slotState struct {
 	others    []string // see database.owner
 	markable  bool     // the job can write its claim
 	foreign   bool     // it exists, and nothing shows that Seikan has created it
+	published bool     // the publication exists
+}
+
+// hasGeneratedSlot reports whether Seikan has chosen the name of the slot, which no other program uses.
+func (db *database) hasGeneratedSlot() bool {
+	return strings.HasPrefix(db.slot, plugin.GeneratedSlotPrefix)
 }
 
 func (db *database) slotState(ctx context.Context, conn *sql.Conn) (s slotState, err error) {
 	const ask = `SELECT count(*) > 0, coalesce(bool_and(plugin = 'pgoutput' AND database = current_database()), false), coalesce(min(confirmed_flush_lsn::text), ''),
-  coalesce(bool_or(wal_status = 'lost'), false) FROM pg_replication_slots WHERE slot_name = $1`
-	if err := conn.QueryRowContext(ctx, ask, db.slot).Scan(&s.exists, &s.usable, &s.confirmed, &s.lost); err != nil {
+  coalesce(bool_or(wal_status = 'lost'), false), EXISTS (SELECT FROM pg_publication WHERE pubname = $2) FROM pg_replication_slots WHERE slot_name = $1`
+	row := conn.QueryRowContext(ctx, ask, db.slot, db.publication.name)
+	if err := row.Scan(&s.exists, &s.usable, &s.confirmed, &s.lost, &s.published); err != nil {
 		return s, db.conn.Failed(err, ask)
 	}
 	if s.owner, s.others, err = db.owner(ctx, conn); err != nil {
@@ -109,7 +116,7 @@ func (db *database) slotState(ctx context.Context, conn *sql.Conn) (s slotState,
 	}
 	s.markable, err = db.ownsPublication(ctx, conn)
 	s.markable = s.markable && db.publication.own
-	s.foreign = s.exists && s.owner.job == "" && !strings.HasPrefix(db.slot, plugin.GeneratedSlotPrefix)
+	s.foreign = s.exists && s.owner.job == "" && !db.hasGeneratedSlot()
 	if err != nil || !s.foreign || s.markable || db.notes == nil {
 		return s, err
 	}
@@ -185,10 +192,8 @@ func (db *database) disclaim(ctx context.Context, conn *sql.Conn, s slotState) e
 	if !s.markable {
 		return db.note(ctx, slotDropped)
 	}
-	var exists bool
-	err := db.queryValue(ctx, conn, &exists, "SELECT count(*) > 0 FROM pg_publication WHERE pubname = $1", db.publication.name)
-	if err != nil || !exists {
-		return err
+	if !s.published {
+		return nil
 	}
 	return db.setComment(ctx, conn, s.others)
 }

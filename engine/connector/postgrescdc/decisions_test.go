@@ -249,8 +249,3 @@ func TestConvertingAKeyRemovesRowsUnderAnyName(t *testing.T) {
 		}
 	}
 }
-
-func TestAbandoningAJobKeepsAPublicationThatItsFileNames(t *testing.T) {
-	db := &database{slot: "s", publication: publication{name: "s", own: true, explicit: true}}
-	equal(t, "the statement", db.dropStatement(), "SELECT pg_drop_replication_slot('s');")
-}

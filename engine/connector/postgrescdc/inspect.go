@@ -45,6 +45,7 @@ func (i *inspection) slot(ctx context.Context, conn *sql.Conn) error {
 	if err != nil {
 		return err
 	}
+	db.publication.exclusive = db.publishesOnlyForSlot(s)
 	if why, help := db.refusal(s); db.job == "" && db.wouldDropForeign(s) { // a restore would continue with the slot
 		i.Warn("slot.name", help, "%s", why)
 	} else if why != "" {

@@ -19,9 +19,12 @@ import (
 type publication struct {
 	name string
 	own  bool // Seikan creates it, and adds tables
-	// explicit indicates that the job file names it, as the files of other jobs may.
-	explicit bool
+	// exclusive indicates that it is known to exist only for the job's slot.
+	exclusive bool
 }
+
+// createdMark is the line in the comment of a publication that Seikan has created. Releases before 0.5.0 wrote none.
+const createdMark = "Created by Seikan"
 
 // statement returns the one that adds tables to the publication, which exists or not.
 func (p publication) statement(exists bool, tables []*record.Schema) string {
@@ -92,7 +95,10 @@ func (db *database) publish(ctx context.Context, conn *sql.Conn, tables []*recor
 		return false, retry.Permanent(advice.AboutSetup(fmt.Errorf("the user may not publish tables; an administrator can do so: "+
 			"%s", statement)))
 	}
-	return exists, db.conn.Failed(err, statement)
+	if err != nil || exists {
+		return exists, db.conn.Failed(err, statement)
+	}
+	return false, db.setComment(ctx, conn, []string{createdMark})
 }
 
 // noteMembers replaces the tables that were planned before they were published by copies that have this fact.

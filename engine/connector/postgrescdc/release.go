@@ -40,7 +40,7 @@ func (db *database) retained() string {
 // dropStatement returns the statements that drop the slot, and the publication if it exists for that slot.
 func (db *database) dropStatement() string {
 	drop := fmt.Sprintf("SELECT pg_drop_replication_slot(%s);", literal(db.slot))
-	if db.publication.own && !db.publication.explicit {
+	if db.publication.exclusive {
 		drop += " DROP PUBLICATION IF EXISTS " + quoted(db.publication.name) + ";"
 	}
 	return drop
@@ -82,21 +82,20 @@ FROM pg_replication_slots WHERE slot_name = $1 AND database = current_database()
 		if err := row.Scan(&found.Exists, &found.Active, &found.RetainedBytes, &found.Publication); err != nil {
 			return db.conn.Failed(err, ask)
 		}
-		owner, others, err := db.owner(ctx, conn)
-		if err != nil {
-			return err
-		}
-		found.Owner = owner.job
-		found.DropsPublication, err = db.publishesOnlyForSlot(ctx, conn, others)
+		s, err := db.slotState(ctx, conn)
+		found.Owner = s.owner.job
+		found.DropsPublication = db.publishesOnlyForSlot(s)
 		return err
 	})
 	return found, err
 }
 
-// publishesOnlyForSlot reports whether the publication goes with the slot. others is as for owner.
-func (db *database) publishesOnlyForSlot(ctx context.Context, conn *sql.Conn, others []string) (bool, error) {
-	owns, err := db.ownsPublication(ctx, conn)
-	return owns && len(others) == 0 && db.publication.name == db.slot, err
+// publishesOnlyForSlot reports whether the publication is dropped with the slot. Seikan must have created it, or be about to. A
+// publication with a name of its own, another slot's claim or a user's comment may have other readers.
+func (db *database) publishesOnlyForSlot(s slotState) bool {
+	isCreatedBySeikan := !s.published || slices.Contains(s.others, createdMark) || db.hasGeneratedSlot()
+	hasOtherLine := slices.ContainsFunc(s.others, func(line string) bool { return line != createdMark })
+	return s.markable && isCreatedBySeikan && !hasOtherLine && db.publication.name == db.slot
 }
 
 // dropIdle drops the slot, which the server refuses while a session reads it. The publication goes too, unless it may have other readers.
@@ -105,14 +104,10 @@ func (db *database) dropIdle(ctx context.Context, conn *sql.Conn) error {
 	if err != nil {
 		return err
 	}
-	exclusive, err := db.publishesOnlyForSlot(ctx, conn, s.others)
-	if err != nil {
-		return err
-	}
 	if err := db.exec(ctx, conn, "SELECT pg_drop_replication_slot("+literal(db.slot)+")"); err != nil {
 		return err
 	}
-	if !exclusive {
+	if !db.publishesOnlyForSlot(s) {
 		return db.disclaim(ctx, conn, s)
 	}
 	if err := db.exec(ctx, conn, "DROP PUBLICATION IF EXISTS "+quoted(db.publication.name)); err != nil && db.log != nil {
@@ -134,8 +129,7 @@ func (db *database) drop(ctx context.Context, conn *sql.Conn) error {
 	if err := db.dropLeftoverSlot(ctx, conn); err != nil {
 		return err
 	}
-	hasOtherClaim := slices.ContainsFunc(s.others, func(line string) bool { return parseClaim(line).slot != "" })
-	if !s.markable || hasOtherClaim || db.publication.name != db.slot { // a publication with a name of its own may have other readers
+	if !db.publishesOnlyForSlot(s) {
 		return db.disclaim(ctx, conn, s)
 	}
 	return db.exec(ctx, conn, "DROP PUBLICATION "+quoted(db.publication.name))

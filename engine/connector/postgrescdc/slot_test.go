@@ -140,6 +140,20 @@ func TestASlotIsDroppedOnlyIfItsJobCannotBeRestored(t *testing.T) {
 	})
 }
 
+func TestAPublicationOfTheUserOutlastsItsSlot(t *testing.T) {
+	t.Parallel()
+	s := newServer(t, "postgres")
+	s.exec("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1); CREATE PUBLICATION " + s.name + " FOR TABLE t")
+	r := s.follow(one, nil)
+	same(t, "rows", r.Rows(1), "+I|1")
+	r.Stop()
+	if err := r.Source.(plugin.Releaser).Release(t.Context(), false); err != nil {
+		t.Error(err)
+	}
+	const left = "SELECT count(*) FROM pg_replication_slots WHERE database = current_database() UNION ALL SELECT count(*) FROM pg_publication"
+	same(t, "slots and publications", s.rows(left), "0", "1")
+}
+
 func TestASlotOfSeikanWorksWithoutARecordedOwner(t *testing.T) {
 	t.Parallel()
 	s := newServer(t, "postgres")

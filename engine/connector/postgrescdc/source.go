@@ -63,10 +63,10 @@ func newDatabase(job plugin.Job, opts *option.Values) (*database, jdbcsource.Cap
 	if d := opts.Object("debezium"); d != nil {
 		if name := d.String("publication.name"); name != "" {
 			db.publication.name = name
-			db.publication.explicit = true
 		}
 		db.publication.own = db.publication.own && d.String("publication.autocreate.mode") != disabled
 	}
+	db.publication.exclusive = db.publication.own && db.publication.name == db.slot && db.hasGeneratedSlot()
 	return db, o, nil
 }
 

@@ -225,7 +225,7 @@ func (r *removal) addSlot(ctx context.Context, slot plugin.ReplicationSlot, f sl
 		Reason: reason.Error(), ReasonParts: advice.Pack(reason)}
 	if outcome != Kept && !found.DropsPublication {
 		publication.Outcome = Kept
-		publication.Reason = "it does not exist only for this slot"
+		publication.Reason = "Seikan has not created it for this slot alone"
 	}
 	r.Holdings = append(r.Holdings, publication)
 }
