@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed"
 )
 
 const users = "CREATE TABLE users (id int PRIMARY KEY, mail varchar(20), UNIQUE (mail)); "
@@ -201,4 +203,29 @@ INSERT INTO users VALUES (2, 'b'), (3, 'c'); INSERT INTO notes VALUES (2)`)
 		j.state("users", "following")
 		j.hasNoKeyTables()
 	})
+}
+
+func TestACanceledJobReportsTheResyncThatItInterrupts(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "postgres", "postgres")
+	j.source.run("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t SELECT generate_series(1, 5000)")
+	j.tables = "t"
+	j.env = "mirror = true"
+	j.start()
+	j.state("t", "following")
+	id := jobID.FindString(j.log())
+	j.seikan("jobs", "savepoint", id)
+	<-j.process.Ended
+
+	j.env += ", read_limit.rows_per_second = 5" // so that the resync does not end
+	j.seikan("jobs", "resync", id, "t", "--yes")
+	j.restart()
+	j.state("t", "copying")
+	j.seikan("jobs", "stop", id)
+	<-j.process.Ended
+
+	out, _ := testbed.Command(t, j.dir, "jobs", "report", id).CombinedOutput() // only the text matters
+	if !strings.Contains(string(out), "the job stopped during a resync") {
+		t.Errorf("the report does not name the resync:\n%s", out)
+	}
 }

@@ -107,13 +107,18 @@ func (a *Account) ReportUnfinishedResyncs() {
 		if isResync := t.State == plugin.TableCopying && t.Reason != ""; !isResync {
 			continue
 		}
-		a.Unenforced.Add(report.Difference{
-			Code:    report.OutOfSync,
-			Table:   t.Table,
-			Cause:   "the job stopped during a resync of the table, so its target may differ",
-			Remedy:  "resume the job to finish the resync",
-			Example: fault.Truncate(t.Reason, fault.LongestReason),
-		})
+		a.Unenforced.Add(UnfinishedResync(t.Table, t.Reason))
+	}
+}
+
+// UnfinishedResync returns the difference of a table that was being copied again, for the given reason, when its job stopped.
+func UnfinishedResync(table, reason string) report.Difference {
+	return report.Difference{
+		Code:    report.OutOfSync,
+		Table:   table,
+		Cause:   "the job stopped during a resync of the table, so its target may differ",
+		Remedy:  "resume the job to finish the resync",
+		Example: fault.Truncate(reason, fault.LongestReason),
 	}
 }
 
