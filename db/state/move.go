@@ -121,6 +121,11 @@ func (j *Jobs) end(ctx context.Context, id string, to Status) ([]db.Statement, e
 		}
 		out = db.Guard(allAcknowledged, id)
 	}
+	resyncs, err := j.reportResyncs(ctx, id, to)
+	if err != nil {
+		return nil, err
+	}
+	out = append(out, resyncs...)
 	return append(out,
 		db.S(`UPDATE pipeline SET status = CASE WHEN ? AND error <> '' THEN 'FAILED' ELSE 'CANCELED' END
 			WHERE job_id = ? AND status = 'FINISHED' AND instr(placement, ?) = 1`, to == Failed, id, settling),

@@ -51,21 +51,6 @@ func (j *Jobs) SaveFirstReport(ctx context.Context, jobID string, pipeline int64
 	})
 }
 
-// AddDifferences adds differences to the report that a pipeline has in the job's current run. It writes nothing if there is none.
-func (j *Jobs) AddDifferences(ctx context.Context, jobID string, pipeline int64, differences []report.Difference) error {
-	what := fmt.Sprintf("add to the report of pipeline %d of job %s", pipeline, jobID)
-	return j.do(ctx, what, func() ([]db.Statement, error) {
-		last, err := j.lastReport(ctx, jobID, pipeline)
-		if err != nil || !last.ofCurrentRun {
-			return nil, err
-		}
-		next := last.storedReport
-		next.Differences = report.Merge(next.Differences, differences)
-		next.Report = storableReport(next.Report)
-		return last.replace(next)
-	})
-}
-
 // Report returns the report of a job's current or last run. It returns ErrNotFound if there is no such job, and ErrNoReport if the
 // run has none.
 func (j *Jobs) Report(ctx context.Context, jobID string) (report.Report, error) {

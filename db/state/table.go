@@ -48,9 +48,6 @@ type Table struct {
 	resyncing bool // it waits or is copied, and not for the first time
 }
 
-// IsResyncing reports whether the table is being copied again, or waits for that.
-func (t Table) IsResyncing() bool { return t.resyncing }
-
 // The kinds of the events of a table. Message has its name and the reason, and Detail a TableDetail as JSON.
 const (
 	TableOutOfSyncKind = "TABLE_OUT_OF_SYNC"

@@ -100,28 +100,6 @@ func outOfSyncDifferences(tables []plugin.TableStatus) (out []report.Difference)
 	return out
 }
 
-// ReportUnfinishedResyncs adds the tables that are being copied again to the report. It is for a job that stops: while the job runs,
-// a routine repair must not fire an alert.
-func (a *Account) ReportUnfinishedResyncs() {
-	for _, t := range a.coordinator.TableStates() {
-		if isResync := t.State == plugin.TableCopying && t.Reason != ""; !isResync {
-			continue
-		}
-		a.Unenforced.Add(UnfinishedResync(t.Table, t.Reason))
-	}
-}
-
-// UnfinishedResync returns the difference of a table that was being copied again, for the given reason, when its job stopped.
-func UnfinishedResync(table, reason string) report.Difference {
-	return report.Difference{
-		Code:    report.OutOfSync,
-		Table:   table,
-		Cause:   "the job stopped during a resync of the table, so its target may differ",
-		Remedy:  "resume the job to finish the resync",
-		Example: fault.Truncate(reason, fault.LongestReason),
-	}
-}
-
 var (
 	viewRejected = advice.Do(advice.ViewRejected, "seikan job rejected lists the rows with their errors")
 

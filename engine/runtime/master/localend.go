@@ -139,7 +139,7 @@ func (r *LocalRun) settle(ctx context.Context, status state.Status) error {
 		if err != nil {
 			return err
 		}
-		r.local.environment().ReportUnfinished(ctx, cfg)
+		r.local.environment().ReportUnstarted(ctx, cfg)
 		coordinator := task.NewPipelineCoordinator(cfg)
 		settle := func(ctx context.Context) (any, error) {
 			return nil, errors.Join(coordinator.Settle(ctx), coordinator.Close())

@@ -232,9 +232,6 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 	}
 	if kind != record.CompletedPoint {
 		pc.account.NoteStopped(ctx)
-		if continuesWithNewPlan := pc.enumeration.Outdated(); !continuesWithNewPlan {
-			pc.account.ReportUnfinishedResyncs()
-		}
 		return kind, nil
 	}
 	pc.account.Drained()

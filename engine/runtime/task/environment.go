@@ -210,40 +210,22 @@ func ReleaseSinks(ctx context.Context, p *plan.Pipeline, identity plugin.Task, l
 	}
 }
 
-// lastReportWithin limits how long ReportUnfinished waits for the state store.
-const lastReportWithin = 5 * time.Second
+// unstartedReportWithin limits how long ReportUnstarted waits for the state store.
+const unstartedReportWithin = 5 * time.Second
 
-// ReportUnfinished completes the report of a pipeline that has failed or was canceled. If no attempt of the run has stored a report,
-// it stores what the plan, the save modes and the checkpoint say. It adds the resyncs that were interrupted. Errors are only logged.
-func (e Environment) ReportUnfinished(ctx context.Context, cfg CoordinatorConfig) {
-	ctx, cancel := context.WithTimeout(ctx, lastReportWithin)
+// ReportUnstarted stores what the plan, the save modes and the checkpoint say about a pipeline that has ended before its
+// coordinator ran. It keeps the report that an earlier attempt of the run has stored. Errors are only logged.
+func (e Environment) ReportUnstarted(ctx context.Context, cfg CoordinatorConfig) {
+	ctx, cancel := context.WithTimeout(ctx, unstartedReportWithin)
 	defer cancel()
 	pc := NewPipelineCoordinator(cfg)
 	err := fault.CatchPanic(cfg.Log, func() error { // nothing here may keep the pipeline from being settled
 		if err := pc.account.LoadSaveModeDifferences(ctx); err != nil {
 			return err
 		}
-		if err := e.Jobs.SaveFirstReport(ctx, cfg.Task.JobID, int64(cfg.Pipeline.ID), pc.account.Report()); err != nil {
-			return err
-		}
-		return e.reportInterruptedResyncs(ctx, cfg.Task.JobID, int64(cfg.Pipeline.ID))
+		return e.Jobs.SaveFirstReport(ctx, cfg.Task.JobID, int64(cfg.Pipeline.ID), pc.account.Report())
 	})
 	if err != nil {
 		cfg.Log.Info("the run may have no report", "reason", err)
 	}
-}
-
-// reportInterruptedResyncs reads the stored states of the tables, because the attempt that was copying them has ended.
-func (e Environment) reportInterruptedResyncs(ctx context.Context, jobID string, pipeline int64) error {
-	tables, err := e.Jobs.Tables(ctx, jobID)
-	var interrupted []report.Difference
-	for _, t := range tables {
-		if t.Pipeline == pipeline && t.IsResyncing() {
-			interrupted = append(interrupted, account.UnfinishedResync(t.Name, t.Reason))
-		}
-	}
-	if err != nil || len(interrupted) == 0 {
-		return err
-	}
-	return e.Jobs.AddDifferences(ctx, jobID, pipeline, interrupted)
 }

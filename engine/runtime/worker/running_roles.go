@@ -57,7 +57,7 @@ func (r *runningTask) endUnstarted(ctx context.Context, shared *sharedPlan, fina
 		if err != nil { // the error of the save modes matters more
 			return
 		}
-		env.ReportUnfinished(ctx, cfg)
+		env.ReportUnstarted(ctx, cfg)
 		if final {
 			env.Abandon(ctx, cfg)
 		}
@@ -168,7 +168,7 @@ func (r *runningTask) settle(ctx context.Context, shared *sharedPlan) error {
 	if cfg, err = r.w.environment().WithoutProgress(ctx, cfg); err != nil {
 		return err
 	}
-	r.w.environment().ReportUnfinished(ctx, cfg)
+	r.w.environment().ReportUnstarted(ctx, cfg)
 	coordinator := task.NewPipelineCoordinator(cfg)
 	settleErr := coordinator.Settle(ctx)
 	if err := errors.Join(settleErr, coordinator.Close()); err != nil {
