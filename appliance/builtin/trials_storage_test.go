@@ -129,9 +129,7 @@ func fileSource(format string) trial {
 	}
 	for _, job := range jobs[:2] { // for plain_folder and report_omitted
 		jobs = append(jobs, strings.Replace(job, "${dir}/out", "${dir}/table", 1))
-		if format == "text" || format == "csv" {
-			jobs = append(jobs, strings.Replace(job, read, read+"\nskip_header_row_number = 1", 1))
-		}
+		jobs = append(jobs, strings.Replace(job, `${dir}/out"`, `${dir}/mixed", filename_extension = own`, 1))
 	}
 	t := trial{
 		variant: format,
@@ -140,6 +138,9 @@ func fileSource(format string) trial {
 		jobs:    jobs,
 	}
 	t.before = append(t.before, writeDeltaLog)
+	for _, extension := range []string{"own", "other"} {
+		t.before = append(t.before, strings.Replace(writeFiles(source, written, "filename_extension = "+extension), "${dir}/out", "${dir}/mixed", 1))
+	}
 	if format == "binary" { // for binary_all_files
 		t.before = append(t.before, strings.Replace(t.before[0], "${dir}/out", "${dir}/out/_hidden", 1))
 	}
@@ -148,8 +149,9 @@ func fileSource(format string) trial {
 
 func fileSink(format string) trial {
 	source := rowsOfFiles
-	before := writeFiles(rowsOfFiles, "csv", "")
+	before := writeFiles(rowsOfFiles, format, "") // for custom_filename, which matters only beside files with the default names
 	if format == "binary" {
+		before = writeFiles(rowsOfFiles, "csv", "")
 		source = `LocalFile { path = "${dir}/out", file_format_type = binary }`
 	}
 	ordered := ""

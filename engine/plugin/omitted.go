@@ -25,7 +25,7 @@ const (
 var Omissions = []Omission{OmittedLines, OmittedOuter, OmittedFiles, OmittedSheets, OmittedHiddenSheets, OmittedAnnotations}
 
 // ReportOmitted is the option that lists Omissions.
-var ReportOmitted = option.Option{Key: "report_omitted", Group: option.Reading, Type: option.List, Since: "0.5.0", Example: `["first_lines"]`,
+var ReportOmitted = option.Option{Key: "report_omitted", Group: option.Reading, Type: option.List, Since: "0.5.0", Example: `["other_files"]`,
 	Doc: "Input to report as a difference although an option leaves it out: `first_lines`, `outer_content`, `other_files`, " +
 		"`other_sheets`, `hidden_sheets` or `annotations`. `seikan copy` sets it when it has detected such an option."}
 

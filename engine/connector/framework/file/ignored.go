@@ -11,6 +11,9 @@ import (
 
 // ignoreOthers marks the options of other formats: own are those of the chosen one, and list returns those of any.
 func ignoreOthers(opts *option.Values, format plugin.Format, list func(plugin.Format) []option.Option) {
+	if format.Name() == binaryFormat {
+		opts.Ignore(plainFolder.Key, "binary files are copied as they are")
+	}
 	owners := map[string][]string{}
 	for _, f := range sinkFormats {
 		for _, o := range list(f) {
