@@ -22,23 +22,28 @@ type markedFile struct {
 }
 
 func TestP9AStrictCopyDeliversEveryValueOrFails(t *testing.T) {
+	t.Parallel()
 	for _, seed := range seeds.Plus([]int{1}, 2, 3, 4, 5, 6, 7, 8) {
-		b := newBench(t)
-		writer := parts.Command("lakereaders", "python", "testdata/marked_files.py", fmt.Sprint(seed), b.dir)
-		writer.Stderr = os.Stderr
-		described, err := writer.Output()
-		if err != nil || len(described) == 0 {
-			t.Fatalf("seed %d: write the files: %v", seed, err)
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { copyMarkedFiles(t, seed) })
+	}
+}
+
+func copyMarkedFiles(t *testing.T, seed int) {
+	b := newBench(t)
+	writer := parts.Command("lakereaders", "python", "testdata/marked_files.py", fmt.Sprint(seed), b.dir)
+	writer.Stderr = os.Stderr
+	described, err := writer.Output()
+	if err != nil || len(described) == 0 {
+		t.Fatalf("write the files: %v", err)
+	}
+	for line := range bytes.Lines(described) {
+		var f markedFile
+		if err := json.Unmarshal(line, &f); err != nil {
+			t.Fatal(err)
 		}
-		for line := range bytes.Lines(described) {
-			var f markedFile
-			if err := json.Unmarshal(line, &f); err != nil {
-				t.Fatal(err)
-			}
-			copied := b.run("copy", b.dir+"/"+f.Path, "-", "--format", "json", "--strict")
-			if problem := f.judge(copied); problem != "" {
-				t.Errorf("seed %d, %s: %s\n%s%s", seed, f.Path, problem, copied.out, copied.err)
-			}
+		copied := b.run("copy", b.dir+"/"+f.Path, "-", "--format", "json", "--strict")
+		if problem := f.judge(copied); problem != "" {
+			t.Errorf("%s: %s\n%s%s", f.Path, problem, copied.out, copied.err)
 		}
 	}
 }
