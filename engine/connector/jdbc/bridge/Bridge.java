@@ -15,6 +15,8 @@ import java.util.concurrent.*;
 public final class Bridge {
     static final int PAGE_BYTES = 256 << 10, FETCH_BYTES = 2 << 20, FIRST_FETCH_ROWS = 8, MAX_FETCH_ROWS = 1000, KEPT_STATEMENTS = 32;
     static final Map<Integer, Bridge> sessions = new ConcurrentHashMap<>();
+    /** The JVM must outlast these threads: a server may not notice a closed connection, and keep running the statement. */
+    static final List<Thread> cancels = new ArrayList<>();
     static OutputStream responses;
 
     public static void main(String[] args) throws Exception {
@@ -34,6 +36,7 @@ public final class Bridge {
             List<Bridge> open = new ArrayList<>(sessions.values());
             for (Bridge session : open) session.abort();
             for (Bridge session : open) session.thread.awaitTermination(4, TimeUnit.SECONDS);
+            for (Thread cancel : cancels) cancel.join();
             System.exit(0);
         }
     }
@@ -65,7 +68,10 @@ public final class Bridge {
     void abort() {
         sessions.remove(id);
         if (busy) {
-            new Thread(() -> quietly(() -> running.cancel())).start();
+            Thread cancel = new Thread(() -> quietly(() -> running.cancel()));
+            cancels.removeIf(earlier -> !earlier.isAlive());
+            cancels.add(cancel);
+            cancel.start();
             new Thread(() -> quietly(() -> { if (!thread.awaitTermination(1, TimeUnit.SECONDS)) connection.abort(Runnable::run); })).start();
         }
         thread.execute(this::disconnect);
