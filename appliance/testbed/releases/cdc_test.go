@@ -121,7 +121,7 @@ func TestAResumedCopyKeepsItsColumnsAndTypes(t *testing.T) {
 	target.exec("UPDATE items SET name = 9 WHERE id = 1") // which a new snapshot would overwrite
 	source.exec("UPDATE items SET name = 3 WHERE id = 2")
 	s.program = testbed.Seikan(t)
-	s.run(append(follow, "--cutover")...)
+	s.run(append(follow, "--cutover", "--verify=false")...) // the comparison would find that row
 	sameRows(t, "the target", target.rows("SELECT * FROM items"), []string{"1,9" + places, "2,3" + places})
 
 	restart := append(follow, "--restart", "--yes")
