@@ -70,6 +70,9 @@ func (c *Copy) pass(ctx context.Context) error {
 			return err
 		}
 	}
+	if replays, err := c.replays(ctx); replays || err != nil {
+		return err
+	}
 	seq, err := c.Jobs.Changes(ctx)
 	if err != nil {
 		return fmt.Errorf("copy the history: %w", err)

@@ -109,6 +109,21 @@ func TestRunsAndEventsAreCopied(t *testing.T) {
 	c.expect("SELECT count(*) FROM events", fmt.Sprint(c.past.events))
 }
 
+func TestAReplayedLogDoesNotReviveAnEndedRun(t *testing.T) {
+	t.Parallel()
+	c := newCopied(t, 1)
+	c.pass()
+	// After a restart, the replica replays its log, and so passes through the time when the job ran.
+	_, err := c.past.store.Write(t.Context(), db.S("DELETE FROM job_run"), db.S("UPDATE job SET status = 'RUNNING', finish_ms = NULL"),
+		db.S("DELETE FROM event WHERE id = (SELECT max(id) FROM event)"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.reopen()
+	c.pass()
+	c.expect("SELECT run_id, status FROM job_runs", "0-1 FINISHED")
+}
+
 func TestARestartedJobIsANewRunOfTheSameJob(t *testing.T) {
 	t.Parallel()
 	c := newCopied(t, 0)

@@ -53,6 +53,20 @@ func (c *Copy) start(ctx context.Context) (err error) {
 	return nil
 }
 
+// replays reports whether the replica is still replaying writes that an earlier process has copied. Its jobs must not be copied yet:
+// a run that has ended and expired since would stay unfinished in the history.
+func (c *Copy) replays(ctx context.Context) (bool, error) {
+	if hasCopied := c.seq >= 0; hasCopied {
+		return false, nil
+	}
+	last, err := c.Jobs.LastEvent(ctx)
+	if err != nil {
+		return false, fmt.Errorf("copy the history: %w", err)
+	}
+	c.started = last >= c.event // the replica may yet turn out to be of another incarnation
+	return !c.started, nil
+}
+
 // startIncarnation moves the marks to the beginning if the state came from a backup, and uses IDs again.
 func (c *Copy) startIncarnation(ctx context.Context) error {
 	marks := map[string]int64{markLife: int64(len(c.numbering)), markBase: c.numbering.Base()}
