@@ -70,8 +70,13 @@ func (c *Copy) pass(ctx context.Context) error {
 			return err
 		}
 	}
-	if replays, err := c.replays(ctx); replays || err != nil {
+	replaying, err := c.isReplaying(ctx)
+	if err != nil {
 		return err
+	}
+	if replaying {
+		c.started = false // the replica may yet turn out to be of another incarnation
+		return nil
 	}
 	seq, err := c.Jobs.Changes(ctx)
 	if err != nil {

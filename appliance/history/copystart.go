@@ -53,9 +53,9 @@ func (c *Copy) start(ctx context.Context) (err error) {
 	return nil
 }
 
-// replays reports whether the replica is still replaying writes that an earlier process has copied. Its jobs must not be copied yet:
+// isReplaying reports whether the replica is still replaying writes that an earlier process has copied. Its jobs must not be copied yet:
 // a run that has ended and expired since would stay unfinished in the history.
-func (c *Copy) replays(ctx context.Context) (bool, error) {
+func (c *Copy) isReplaying(ctx context.Context) (bool, error) {
 	if hasCopied := c.seq >= 0; hasCopied {
 		return false, nil
 	}
@@ -63,8 +63,7 @@ func (c *Copy) replays(ctx context.Context) (bool, error) {
 	if err != nil {
 		return false, fmt.Errorf("copy the history: %w", err)
 	}
-	c.started = last >= c.event // the replica may yet turn out to be of another incarnation
-	return !c.started, nil
+	return last < c.event, nil
 }
 
 // startIncarnation moves the marks to the beginning if the state came from a backup, and uses IDs again.
