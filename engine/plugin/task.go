@@ -38,6 +38,9 @@ type Task struct {
 	ExactlyOnce bool
 	// Overwrites indicates that the targets replace a row that is written again, by its key.
 	Overwrites bool
+	// DeletedCheckpoint is, for an enumerator, the number of the last checkpoint that a cancel has deleted, if the job is restored
+	// from an earlier point. The targets and their ledgers still have what the canceled run wrote. It is 0 for all other jobs.
+	DeletedCheckpoint int64
 	// Committed indicates, for a Committer, that the commits which Recover gets are known to be done.
 	Committed bool
 	// Completes indicates that a Completer is called whichever node ends the job. Earlier releases do not call it.

@@ -106,7 +106,7 @@ FROM (VALUES (1)) one LEFT JOIN pg_replication_slots s ON s.slot_name = $1 AND s
 			"because the slot kept more of it than max_slot_wal_keep_size allows; %s", confirmed, again)))
 	case confirmed > from:
 		return retry.Permanent(advice.AboutSetup(fmt.Errorf("the slot begins at %s, but the job needs the log from %s on. "+
-			"Another job may have used it: each needs its own slot.name; %s", confirmed, from, again)))
+			"A cancel may have dropped it, or another job used it: each needs its own slot.name; %s", confirmed, from, again)))
 	case from > end:
 		return retry.Permanent(advice.AboutSetup(fmt.Errorf("the server's log ends at %s, but the job has read it up to %s: "+
 			"after a failover, the new server lacks the last changes; %s", end, from, again)))

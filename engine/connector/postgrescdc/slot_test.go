@@ -85,7 +85,7 @@ func TestAJobNeverContinuesWithoutItsLog(t *testing.T) {
 			t.Fatal(err)
 		}
 		_ = e.Close()
-		cdctest.WantError(t, s.follow(one, saved).Err(), "the slot begins at", "Another job", "copies the tables again")
+		cdctest.WantError(t, s.follow(one, saved).Err(), "the slot begins at", "another job", "copies the tables again")
 		s.awaitIdleSlot()
 		s.exec("SELECT pg_drop_replication_slot('" + s.name + "')")
 		cdctest.WantError(t, s.follow(one, saved).Err(), "no longer exists", "failover", "copies the tables again")

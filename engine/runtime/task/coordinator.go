@@ -110,7 +110,8 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	if err := pc.account.FindRepeats(ctx, restored, pc.cfg.uncertainRows); err != nil {
 		return err
 	}
-	if err := pc.account.FindRepeatsOfCancel(ctx, pc.cfg.history); err != nil {
+	deletedCheckpoint, err := pc.account.FindDeletedCheckpoint(ctx, pc.cfg.history)
+	if err != nil {
 		return err
 	}
 	if err := pc.cfg.Revision.Begin(ctx, pc, pc.account, restored); err != nil {
@@ -122,6 +123,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 		task = task.WithTargets(p)
 		task.ExactlyOnce = p.ExactlyOnce()
 		task.Pushdown = p.Pushdown
+		task.DeletedCheckpoint = deletedCheckpoint
 		if source, err = pc.cfg.Revision.OpenEnumerator(ctx, p.Source.Source, task, restored.State); err != nil {
 			return pc.located(inVertex(p.Source.Action, err), 0)
 		}

@@ -114,16 +114,20 @@ func (e *enumerator) start(ctx context.Context) (err error) {
 		e.Kept = first.Kept
 		return e.prepareFollowing(ctx)
 	}
+	if e.task.DeletedCheckpoint > 0 {
+		e.startAfterCancel(first)
+	}
+	pass := e.Section + 1
 	for _, t := range e.Tables { // the target of a mirror may have other rows
 		name := t.Table()
-		clears := e.task.Completes && e.source.rules(e.task, name, false).clears()
+		clears := e.clearsAtStart(t)
 		switch {
 		case preview:
 		case e.deferOrReload(first, t) && clears:
 			first.Actions = append(first.Actions, record.TableAction{Kind: record.Clear, Table: name})
 		case clears:
-			first.States.set(name, tableState{Pass: 1, Prune: true})
-			first.Actions = append(first.Actions, record.TableAction{Kind: record.BeginPass, Table: name, Pass: 1})
+			first.States.set(name, tableState{Pass: pass, Prune: true})
+			first.Actions = append(first.Actions, record.TableAction{Kind: record.BeginPass, Table: name, Pass: pass})
 		}
 	}
 	if len(first.Actions) > 0 || len(first.Kept) > 0 {
@@ -131,6 +135,11 @@ func (e *enumerator) start(ctx context.Context) (err error) {
 		return nil
 	}
 	return e.readBefore(ctx, first, first.takeUnread())
+}
+
+// clearsAtStart reports whether the first copy of a table deletes all other rows of its target.
+func (e *enumerator) clearsAtStart(t *record.Schema) bool {
+	return e.task.Completes && e.source.rules(e.task, t.Table(), false).clears()
 }
 
 // read begins to read tables.
@@ -204,8 +213,8 @@ func (e *enumerator) discoverTableSplits(ctx context.Context) (plugin.Discovery,
 	tables := byName(e.Tables)
 	for i := range found.Splits {
 		split := &found.Splits[i]
-		if e.Section > 0 { // a table that comes back may get the same splits again
-			split.ID += fmt.Sprintf("@%d", e.Section)
+		if n := e.copyNumber(tables[split.Table]); n > 0 { // a table that comes back may get the same splits again
+			split.ID += fmt.Sprintf("@%d", n)
 		}
 		if err := e.wrapSplit(split, e.snapshotColumns(tables[split.Table])); err != nil {
 			return found, err

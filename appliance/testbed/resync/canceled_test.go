@@ -1,0 +1,79 @@
+//go:build cdc
+
+package resync
+
+import (
+	"strings"
+	"testing"
+)
+
+// cancelAndRestore cancels the job, changes the source, and restores the job, which then has no checkpoint.
+func (j *job) cancelAndRestore(changes string) {
+	j.t.Helper()
+	id := jobID.FindString(j.log())
+	j.seikan("jobs", "stop", id)
+	<-j.process.Ended
+	j.source.run(changes)
+	j.start("--restore", id)
+}
+
+const missedChanges = "UPDATE users SET mail = 'new' WHERE id = 1; DELETE FROM users WHERE id = 2"
+
+func TestARestoreAfterACancelCopiesAgainAndReportsMissedDeletes(t *testing.T) {
+	eachWay(t, "postgres", func(j *job) {
+		j.source.run(users + "INSERT INTO users VALUES (1, 'a'), (2, 'b'), (3, 'c')")
+		j.tables = "users"
+		j.start()
+		j.state("users", "following")
+
+		j.cancelAndRestore(missedChanges)
+		if line := j.state("users", "out of sync"); !strings.Contains(line, "canceled") {
+			j.t.Errorf("the state does not name the cause: %s", line)
+		}
+		j.has("SELECT * FROM users ORDER BY id", "1 new, 2 b, 3 c")
+
+		j.seikan("jobs", "resync", "resync", "users", "--yes")
+		j.equal("SELECT * FROM users ORDER BY id")
+		j.state("users", "following")
+	})
+}
+
+func TestAMirrorEqualsItsSourceAfterEachCancel(t *testing.T) {
+	eachWay(t, "mysql", func(j *job) {
+		const all = "SELECT * FROM users ORDER BY id; SELECT * FROM visits ORDER BY n"
+		j.source.run(users + "INSERT INTO users VALUES (1, 'a'), (2, 'b'); CREATE TABLE visits (n int); INSERT INTO visits VALUES (1)")
+		j.source.run(j.source.either("ALTER TABLE visits REPLICA IDENTITY FULL", ""))
+		j.tables = "users visits"
+		j.env = "mirror = true"
+		j.start()
+		j.state("users", "following")
+		j.source.run("INSERT INTO users VALUES (3, 'c')") // gives the ledger a position in the log
+		j.equal(all)
+
+		for _, changes := range []string{missedChanges, "DELETE FROM users WHERE id = 3"} {
+			j.cancelAndRestore(changes)
+			j.equal(all)
+			j.state("users", "following")
+			j.state("visits", "out of sync") // it has no key, so it is not copied again
+			j.source.run("INSERT INTO visits VALUES (2)")
+			j.equal(all)
+		}
+	})
+}
+
+func TestARestoreAfterACancelRepeatsNoRowsThatItsLedgerKnows(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "mysql", "postgres")
+	j.source.run("CREATE TABLE visits (id int PRIMARY KEY); INSERT INTO visits VALUES (1)")
+	j.target.run("CREATE TABLE visits (id int)")
+	j.tables = "visits"
+	j.sink = "primary_keys = [], enable_upsert = false"
+	j.start()
+	j.state("visits", "following")
+	j.source.run("INSERT INTO visits VALUES (2)")
+	j.equal("SELECT * FROM visits ORDER BY id")
+
+	j.cancelAndRestore("INSERT INTO visits VALUES (3)")
+	j.state("visits", "out of sync")
+	j.equal("SELECT * FROM visits ORDER BY id")
+}
