@@ -77,3 +77,40 @@ func TestARestoreAfterACancelRepeatsNoRowsThatItsLedgerKnows(t *testing.T) {
 	j.state("visits", "out of sync")
 	j.equal("SELECT * FROM visits ORDER BY id")
 }
+
+func TestAJobThatStartsAtTheEndOfTheLogReportsTheGapAfterACancel(t *testing.T) {
+	eachWay(t, "mysql", func(j *job) {
+		j.source.run(users)
+		j.tables = "users"
+		j.options = "startup.mode = latest"
+		j.start()
+		j.state("users", "following")
+		j.source.run("INSERT INTO users VALUES (1, 'a')")
+		j.equal("SELECT * FROM users")
+
+		j.cancelAndRestore("INSERT INTO users VALUES (2, 'b')")
+		j.state("users", "out of sync")
+		j.source.run("INSERT INTO users VALUES (3, 'c')")
+		j.has("SELECT * FROM users WHERE id = 3", "3 c")
+
+		j.seikan("jobs", "resync", "resync", "users", "--yes")
+		j.equal("SELECT * FROM users ORDER BY id")
+		j.state("users", "following")
+	})
+}
+
+func TestAnAppendOnlyTableFollowsTheNewSlotAfterACancel(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "postgres", "mysql")
+	j.source.run("CREATE TABLE visits (n int); ALTER TABLE visits REPLICA IDENTITY FULL; INSERT INTO visits VALUES (1)")
+	j.tables = "visits"
+	j.start()
+	j.state("visits", "following")
+	j.source.run("INSERT INTO visits VALUES (2)")
+	j.equal("SELECT * FROM visits ORDER BY n")
+
+	j.cancelAndRestore("INSERT INTO visits VALUES (3)")
+	j.state("visits", "out of sync")
+	j.source.run("INSERT INTO visits VALUES (4)")
+	j.has("SELECT * FROM visits ORDER BY n", "1, 2, 4")
+}

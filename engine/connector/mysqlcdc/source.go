@@ -136,6 +136,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if err := config.ChoosePolicy(job, evolves); err != nil {
 		return nil, err
 	}
+	config.StartsAtEnd = opts.String("startup.mode") == latest
 	if start := db.startOffset(opts); start != nil {
 		config.Start = func(ctx context.Context, _ cdc.Offset) (cdc.Offset, error) { return start(ctx) }
 	}

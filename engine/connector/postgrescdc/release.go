@@ -21,7 +21,7 @@ func (db *database) release(ctx context.Context, saved bool) error {
 	switch {
 	case saved:
 		err = errors.New("the job has a savepoint")
-	case db.keepsSlotContent || !db.publication.own:
+	case db.borrowsSlot():
 		err = errors.New("the job does not manage its slot")
 	default:
 		err = db.conn.Do(ctx, db.drop)
@@ -31,6 +31,9 @@ func (db *database) release(ctx context.Context, saved bool) error {
 	}
 	return nil
 }
+
+// borrowsSlot reports whether an administrator manages the slot.
+func (db *database) borrowsSlot() bool { return db.keepsSlotContent || !db.publication.own }
 
 // retained says what stays on the server while the job can be restored, and how to drop what release would.
 func (db *database) retained() string {
@@ -55,7 +58,7 @@ func replicationSlot(job plugin.Job, opts *option.Values) (plugin.ReplicationSlo
 	return plugin.ReplicationSlot{
 		Name:          db.slot,
 		Server:        db.server(),
-		Borrowed:      db.keepsSlotContent || !db.publication.own,
+		Borrowed:      db.borrowsSlot(),
 		DropStatement: db.dropStatement(),
 		Inspect:       db.inspectSlot,
 		Drop:          func(ctx context.Context) error { return db.conn.Do(ctx, db.dropIdle) },

@@ -150,12 +150,14 @@ func newConfig(ctx context.Context, job plugin.Job, opts *option.Values) (*cdc.C
 	config.FollowsKeyless = db.followsKeyless
 	config.Has = job.Has
 	config.Handed = job.HandedPosition()
+	config.CancelDropsLog = !db.borrowsSlot()
 	config.Identify = identify
 	config.IdentifyColumns = identifyColumns
 	switch opts.String("startup.mode") {
 	case earliest:
 		config.Start = func(_ context.Context, prepared cdc.Offset) (cdc.Offset, error) { return prepared, nil }
 	case latest:
+		config.StartsAtEnd = true
 		config.Start = func(ctx context.Context, _ cdc.Offset) (cdc.Offset, error) { return db.End(ctx) }
 	}
 	return &config, nil

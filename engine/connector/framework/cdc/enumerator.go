@@ -27,6 +27,7 @@ type progress struct {
 	Unread  map[string]bool           `json:"unread,omitempty"`  // IDs of the unfinished splits
 	Read    []plugin.Split            `json:"read,omitempty"`    // the finished splits, with their final positions
 	Section int                       `json:"section,omitempty"` // number of the newest section of the log
+	Skipped int                       `json:"skipped,omitempty"` // numbers left out after a cancel, until the first copy ends; see canceled.go
 	Next    *section                  `json:"next,omitempty"`    // the section after that one, until it is issued
 	Paused  *plugin.Split             `json:"paused,omitempty"`  // a section after which columns change, see Pause
 	Stale   map[string]string         `json:"stale,omitempty"`   // tables whose splits were given up (see reader.giveUp) or outgrown
@@ -107,15 +108,16 @@ func (e *enumerator) start(ctx context.Context) (err error) {
 	if err := e.reconcile(ctx, first, e.Tables, e.source.start == nil); err != nil {
 		return err
 	}
+	if e.task.DeletedCheckpoint > 0 {
+		e.startAfterCancel(first)
+	}
 	if e.source.start != nil {
 		if e.From.Offset, err = e.source.start(ctx, e.From.Offset); err != nil {
 			return err
 		}
 		e.Kept = first.Kept
+		e.States = first.States
 		return e.prepareFollowing(ctx)
-	}
-	if e.task.DeletedCheckpoint > 0 {
-		e.startAfterCancel(first)
 	}
 	pass := e.Section + 1
 	for _, t := range e.Tables { // the target of a mirror may have other rows
@@ -139,7 +141,7 @@ func (e *enumerator) start(ctx context.Context) (err error) {
 
 // clearsAtStart reports whether the first copy of a table deletes all other rows of its target.
 func (e *enumerator) clearsAtStart(t *record.Schema) bool {
-	return e.task.Completes && e.source.rules(e.task, t.Table(), false).clears()
+	return e.source.start == nil && e.task.Completes && e.source.rules(e.task, t.Table(), false).clears()
 }
 
 // read begins to read tables.
@@ -303,6 +305,7 @@ func (e *enumerator) prepareFollowing(ctx context.Context) (err error) {
 	e.Next = next
 	e.Reading = nil
 	e.Read = nil
+	e.Skipped = 0
 	e.Actions = nil
 	return nil
 }

@@ -19,6 +19,10 @@ type Config struct {
 	Capture  Capture
 	// Start returns where the log begins; prepared is the result of Prepare. If it is nil, the tables are read first.
 	Start func(ctx context.Context, prepared Offset) (Offset, error)
+	// StartsAtEnd indicates that Start returns the end of the log, so that a job which starts again skips changes.
+	StartsAtEnd bool
+	// CancelDropsLog indicates that Release makes the server discard the log that the job has not read.
+	CancelDropsLog bool
 	// Handed is plugin.Job.HandedPosition. It takes precedence over Start.
 	Handed json.RawMessage
 	// Stop returns where the job ends; nil for never.
@@ -61,6 +65,8 @@ type source struct {
 	db              Database
 	capture         Capture
 	start           func(ctx context.Context, prepared Offset) (Offset, error)
+	startsAtEnd     bool
+	cancelDropsLog  bool
 	handed          json.RawMessage
 	stop            func(ctx context.Context) (Offset, error)
 	changes         Policy
@@ -98,6 +104,8 @@ func NewSource(c Config) plugin.Source {
 		db:              c.Database,
 		capture:         c.Capture,
 		start:           c.Start,
+		startsAtEnd:     c.StartsAtEnd,
+		cancelDropsLog:  c.CancelDropsLog,
 		handed:          c.Handed,
 		stop:            c.Stop,
 		changes:         c.Changes,
