@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"sync"
+	"syscall"
 )
 
 // The range is below the ports for outgoing connections, which could otherwise take the port of a stopped node, and below those of
@@ -36,7 +37,7 @@ func Free(n int) ([]int, error) {
 				return nil, err
 			}
 		}
-		ports, err := listenOnce(given.next, n)
+		ports, err := probeRange(given.next, n)
 		given.next += n
 		if err == nil {
 			return ports, nil
@@ -60,16 +61,27 @@ func claim() (err error) {
 	return fmt.Errorf("all ports for tests are taken: %w", err)
 }
 
-func listenOnce(first, n int) (ports []int, err error) {
+func probeRange(first, n int) (ports []int, err error) {
 	for port := first; port < first+n; port++ {
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
-		if err != nil {
-			return nil, err
-		}
-		if err := l.Close(); err != nil {
-			return nil, err
+		if err := probe(port); err != nil {
+			return nil, fmt.Errorf("port %d: %w", port, err)
 		}
 		ports = append(ports, port)
 	}
 	return ports, nil
+}
+
+// probe fails if a server could not listen on port. The socket is bound but never listens: a process that another test is starting
+// keeps a copy of the socket until its exec, and a listening copy would block the port after probe returns.
+func probe(port int) error {
+	socket, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
+	if err != nil {
+		return err
+	}
+	defer syscall.Close(socket)
+	syscall.CloseOnExec(socket)
+	if err := syscall.SetsockoptInt(socket, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1); err != nil {
+		return err
+	}
+	return syscall.Bind(socket, &syscall.SockaddrInet4{Port: port, Addr: [4]byte{127, 0, 0, 1}})
 }

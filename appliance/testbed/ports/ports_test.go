@@ -3,7 +3,9 @@ package ports
 import (
 	"fmt"
 	"net"
+	"os/exec"
 	"slices"
+	"sync"
 	"testing"
 )
 
@@ -37,7 +39,36 @@ func TestAPortInUseIsPassedOver(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	if all, err := listenOnce(ports[0]-1, 3); err == nil {
+	if all, err := probeRange(ports[0]-1, 3); err == nil {
 		t.Errorf("%d are said to be free", all)
+	}
+}
+
+// A child process has copies of its parent's sockets between fork and exec, so a listener can outlive Close.
+func TestAPortIsFreeWhileProcessesStart(t *testing.T) {
+	var starters sync.WaitGroup
+	t.Cleanup(starters.Wait)
+	for range 4 {
+		starters.Go(func() {
+			for t.Context().Err() == nil {
+				if err := exec.Command("true").Run(); err != nil {
+					t.Error(err)
+					return
+				}
+			}
+		})
+	}
+	for range 400 {
+		ports, err := Free(1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", ports[0]))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := l.Close(); err != nil {
+			t.Fatal(err)
+		}
 	}
 }
