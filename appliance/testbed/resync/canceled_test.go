@@ -99,6 +99,23 @@ func TestAJobThatStartsAtTheEndOfTheLogReportsTheGapAfterACancel(t *testing.T) {
 	})
 }
 
+func TestAJobThatStartsAtItsSlotMissesNothingAfterACancel(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "postgres", "mysql")
+	j.source.run(users)
+	j.tables = "users"
+	j.options = "startup.mode = earliest"
+	j.start()
+	j.state("users", "following")
+	j.source.run("INSERT INTO users VALUES (1, 'a')")
+	j.equal("SELECT * FROM users")
+
+	j.cancelAndRestore("INSERT INTO users VALUES (2, 'b')")
+	j.source.run("INSERT INTO users VALUES (3, 'c')")
+	j.equal("SELECT * FROM users ORDER BY id")
+	j.state("users", "following")
+}
+
 func TestAnAppendOnlyTableFollowsTheNewSlotAfterACancel(t *testing.T) {
 	t.Parallel()
 	j := newJob(t, "postgres", "mysql")

@@ -91,13 +91,13 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (_ plug
 	}
 	switch opts.String("startup.mode") {
 	case latest:
-		config.StartsAtEnd = true
 		config.Start = func(_ context.Context, prepared cdc.Offset) (cdc.Offset, error) { return prepared, nil }
 	case timestamp:
 		if !opts.Given("startup.timestamp") {
 			return nil, opts.Problem("startup.mode", "", "timestamp needs startup.timestamp")
 		}
 		at := after(bson.Timestamp{T: uint32(opts.Int("startup.timestamp") / 1000)})
+		config.StartIsFixed = true
 		config.Start = func(ctx context.Context, _ cdc.Offset) (cdc.Offset, error) { return at.offset(), db.probe(ctx, at) }
 	}
 	if !job.Started {

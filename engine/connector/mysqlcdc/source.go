@@ -136,7 +136,8 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if err := config.ChoosePolicy(job, evolves); err != nil {
 		return nil, err
 	}
-	config.StartsAtEnd = opts.String("startup.mode") == latest
+	mode := opts.String("startup.mode")
+	config.StartIsFixed = mode == specific || mode == timestamp // the earliest position moves when the log is purged
 	if start := db.startOffset(opts); start != nil {
 		config.Start = func(ctx context.Context, _ cdc.Offset) (cdc.Offset, error) { return start(ctx) }
 	}

@@ -155,9 +155,9 @@ func newConfig(ctx context.Context, job plugin.Job, opts *option.Values) (*cdc.C
 	config.IdentifyColumns = identifyColumns
 	switch opts.String("startup.mode") {
 	case earliest:
+		config.StartIsFixed = true // the job borrows the slot, so a cancel leaves it
 		config.Start = func(_ context.Context, prepared cdc.Offset) (cdc.Offset, error) { return prepared, nil }
 	case latest:
-		config.StartsAtEnd = true
 		config.Start = func(ctx context.Context, _ cdc.Offset) (cdc.Offset, error) { return db.End(ctx) }
 	}
 	return &config, nil

@@ -12,8 +12,7 @@ const missedAfterCancel = "the job was canceled and lost its position in the log
 // startAfterCancel prepares the start of a job whose targets have the rows of a canceled run. Unless the job starts at a fixed
 // position, the log since the cancel is not read. So a table is out of sync, except if a new copy deletes its other rows.
 func (e *enumerator) startAfterCancel(first *section) {
-	startsAtFixedPosition := e.source.start != nil && !e.source.startsAtEnd
-	if startsAtFixedPosition {
+	if e.source.startIsFixed {
 		return
 	}
 	if e.renewsSplits() {

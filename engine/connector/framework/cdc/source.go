@@ -19,8 +19,8 @@ type Config struct {
 	Capture  Capture
 	// Start returns where the log begins; prepared is the result of Prepare. If it is nil, the tables are read first.
 	Start func(ctx context.Context, prepared Offset) (Offset, error)
-	// StartsAtEnd indicates that Start returns the end of the log, so that a job which starts again skips changes.
-	StartsAtEnd bool
+	// StartIsFixed indicates that Start fails rather than pass changes that the job has not read, even if it is called again later.
+	StartIsFixed bool
 	// CancelDropsLog indicates that Release makes the server discard the log that the job has not read.
 	CancelDropsLog bool
 	// Handed is plugin.Job.HandedPosition. It takes precedence over Start.
@@ -65,7 +65,7 @@ type source struct {
 	db              Database
 	capture         Capture
 	start           func(ctx context.Context, prepared Offset) (Offset, error)
-	startsAtEnd     bool
+	startIsFixed    bool
 	cancelDropsLog  bool
 	handed          json.RawMessage
 	stop            func(ctx context.Context) (Offset, error)
@@ -104,7 +104,7 @@ func NewSource(c Config) plugin.Source {
 		db:              c.Database,
 		capture:         c.Capture,
 		start:           c.Start,
-		startsAtEnd:     c.StartsAtEnd,
+		startIsFixed:    c.StartIsFixed,
 		cancelDropsLog:  c.CancelDropsLog,
 		handed:          c.Handed,
 		stop:            c.Stop,
