@@ -151,6 +151,9 @@ func (e *enumerator) begin(ctx context.Context, t *table) ([]partition, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := reportExpiredAfterCancel(ctx, e.task, t.schema.Table(), lister, from); err != nil {
+		return nil, err
+	}
 	var to offsets
 	if !e.s.streaming {
 		if to, err = t.start.last(ctx, lister); err != nil {

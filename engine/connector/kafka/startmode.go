@@ -72,6 +72,7 @@ func cutLast(s, sep string) (before, after string, found bool) {
 func (s start) first(ctx context.Context, task plugin.Task, table string, l offsetLister) (offsets, error) {
 	switch s.mode {
 	case latest:
+		reportSkippedAfterCancel(task, table)
 		return l.list(ctx, logEnd)
 	case atTimestamp:
 		return l.after(ctx, s.after)
@@ -159,6 +160,9 @@ func (s start) stored(ctx context.Context, task plugin.Task, table string, l off
 		task.ReportFor(table, report.Difference{Code: report.InputSkipped, Count: skipped,
 			Cause:  "the job skips the messages before the offsets of the default consumer group, which another job may have stored",
 			Remedy: ownGroup})
+	}
+	if len(unread) > 0 && s.c.offsetReset == latest {
+		reportSkippedAfterCancel(task, table)
 	}
 	if len(unread) > 0 {
 		s.reportUnread(task.Log.With("group", s.group, "partitions", len(unread), "first", slices.Min(unread)))
