@@ -30,7 +30,7 @@ func denied(err error) bool {
 func noSuchTable(err error) bool { return errors.Is(err, &driver.MySQLError{Number: 1146}) }
 
 // restartAdvice is what to do when the log cannot continue.
-const restartAdvice = "submit the job again to copy the tables again"
+const restartAdvice = "submit the job again with startup.mode = initial to copy the tables again"
 
 // causes explain errReading by parts of its texts.
 var causes = []struct{ text, cause string }{

@@ -262,12 +262,10 @@ func (db *database) find(ctx context.Context, at offset) (byFile bool, err error
 		if at.gtids == "" {
 			if !byFile && at.server == db.server() {
 				return retry.Permanent(advice.AboutSetup(fmt.Errorf("the server has deleted the file %s of its binary log, "+
-					"from which the job has to continue; "+
-					"submit the job again to copy the tables again, and keep the log for longer (binlog_expire_logs_seconds)", at.file)))
+					"from which the job has to continue; %s, and keep the log for longer (binlog_expire_logs_seconds)", at.file, restartAdvice)))
 			} else if !byFile {
 				return retry.Permanent(advice.AboutSetup(fmt.Errorf("this is a different server (%s) from the one that the job has "+
-					"read (%s), and without GTIDs its log has other positions; submit the job again to copy the tables again",
-					db.server(), at.server)))
+					"read (%s), and without GTIDs its log has other positions; %s", db.server(), at.server, restartAdvice)))
 			}
 			return nil
 		}
@@ -279,8 +277,7 @@ func (db *database) find(ctx context.Context, at offset) (byFile bool, err error
 		want := resumePoint(at.gtids, db.mariadb)
 		if want != nil && (have == nil || !have.Contain(want)) {
 			return retry.Permanent(advice.AboutSetup(fmt.Errorf("the server does not have all transactions that the job has read "+
-				"(up to %s; the server has %s): it was reset, or it is a replica that lacks some; "+
-				"submit the job again to copy the tables again", at.gtids, now)))
+				"(up to %s; the server has %s): it was reset, or it is a replica that lacks some; %s", at.gtids, now, restartAdvice)))
 		}
 		return nil
 	})
