@@ -2,15 +2,18 @@ package account
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/record"
 )
 
 // FindDeletedCheckpoint returns the number of the last checkpoint that a cancel has deleted, if the attempt starts from an earlier
-// point, and otherwise 0. It also reports the targets that may then get rows twice. jobs is nil unless the attempt follows another.
+// point, and otherwise 0. It also reports the targets that may then get rows twice, and what the canceled runs skipped. jobs is nil
+// unless the attempt follows another.
 func (a *Account) FindDeletedCheckpoint(ctx context.Context, jobs *state.Jobs) (int64, error) {
 	m := a.cfg.Manifest
 	fromStartOrSavepoint := m.Checkpoint == 0 || m.Kind == record.Savepoint
@@ -30,10 +33,40 @@ func (a *Account) FindDeletedCheckpoint(ctx context.Context, jobs *state.Jobs) (
 	for _, row := range rows {
 		if row.ID == int64(a.cfg.Pipeline.ID) && row.LastCheckpoint > m.Checkpoint {
 			a.reportRepeatsOfCancel()
-			return row.LastCheckpoint, nil
+			return row.LastCheckpoint, a.keepGapsOfCanceled(ctx, jobs, runs)
 		}
 	}
 	return 0, nil
+}
+
+// keepGapsOfCanceled reports what the canceled runs of a streaming job skipped. Their checkpoints had these differences, and the
+// gaps stay, because the source or a ledger continues beyond them. A source that resyncs marks its tables instead.
+func (a *Account) keepGapsOfCanceled(ctx context.Context, jobs *state.Jobs, runs []state.Run) error {
+	source := a.cfg.Pipeline.Source
+	if !a.cfg.Plan.Env.Streaming || source.Source.Traits().Resyncs {
+		return nil
+	}
+	tables := map[string]bool{}
+	for _, table := range source.Tables {
+		tables[table.Table()] = true
+	}
+	for _, run := range runs {
+		if run.Status != state.Canceled {
+			continue
+		}
+		earlier, err := jobs.ReportOfRun(ctx, run.JobID, run.RunNo)
+		if err != nil && !errors.Is(err, state.ErrNoReport) {
+			return err
+		}
+		for _, d := range earlier.Differences {
+			isGap := d.Code == report.InputSkipped || d.Code == report.ReadIncomplete
+			if isGap && tables[d.Table] && !a.Planned.Has(d) {
+				d.Count = 0 // this run may count the same input again
+				a.found.Add(d)
+			}
+		}
+	}
+	return nil
 }
 
 func (a *Account) reportRepeatsOfCancel() {
