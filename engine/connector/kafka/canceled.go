@@ -18,8 +18,9 @@ func reportSkippedAfterCancel(task plugin.Task, table string) {
 		return
 	}
 	task.ReportFor(table, report.Difference{Code: report.InputSkipped,
-		Cause:  "the job was canceled and lost its offsets, so it starts after the last message and may have missed messages",
-		Remedy: "copy them in a batch job, with start_mode = timestamp and start_mode.end_timestamp; a stop with a savepoint keeps the offsets"})
+		Cause: "the job was canceled and lost its offsets, so it starts after the last message and may have missed messages",
+		Remedy: "copy them in a batch job, with start_mode = timestamp " +
+			"and the times of the cancel and the restore in start_mode.timestamp and start_mode.end_timestamp"})
 }
 
 // reportExpiredAfterCancel reports the partitions that start right after deleted messages, if the job is restored after a cancel.

@@ -26,6 +26,7 @@ type enumerator struct {
 	client *kgo.Client
 	admin  *kadm.Client
 	known  enumeratorState
+	firsts firstTopics
 	began  bool // the partitions that the job starts with are found
 }
 
@@ -94,6 +95,9 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 	if e.began && !e.s.streaming {
 		return out, nil
 	}
+	if err := e.firsts.load(ctx, e.task); err != nil {
+		return out, err
+	}
 	for _, t := range e.s.tables {
 		search, started := e.search, e.known[t.schema.Table()] != nil // a restore may add tables
 		if !started {
@@ -109,6 +113,7 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 		}
 		e.keepColumns(t)
 		e.reportKeyless(t)
+		e.firsts.reconcile(t.schema.Table(), e.known[t.schema.Table()])
 		for _, p := range found {
 			split, err := e.split(t, p)
 			if err != nil {
@@ -116,6 +121,9 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 			}
 			out.Splits = append(out.Splits, split)
 		}
+	}
+	if err := e.firsts.save(ctx, e.task); err != nil {
+		return out, err
 	}
 	for _, selection := range e.s.selections {
 		if err := e.reportUnread(ctx, selection); err != nil {

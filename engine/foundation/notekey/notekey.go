@@ -132,6 +132,9 @@ func Unstaged(pipeline int, action string) Key { return key("unstaged %d %s", pi
 // KeyPlacement is the number of a Kafka topic's partitions at the first write, then the names and types of the key, separated by spaces.
 func KeyPlacement(topic, table string) Key { return key("key placement %s %s", topic, table) }
 
+// FirstTopicIDs is a JSON object with the ID that each topic of a Kafka source had when the job found it, by table and topic.
+func FirstTopicIDs(pipeline int) Key { return key("first topic ids %d", pipeline) }
+
 // ReplicationSlot is "created" or "dropped": what any run of the job has last done to a slot of PostgreSQL.
 func ReplicationSlot(slot, database, server string) Key {
 	return key("replication slot %s of %s on %s", slot, database, server)

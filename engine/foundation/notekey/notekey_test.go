@@ -44,6 +44,7 @@ func TestStoredKeysNeverChange(t *testing.T) {
 		{IgnoredFileOptions("DIGEST"), "note:ignored file options DIGEST"},
 		{Unstaged(2, "ACTION"), "note:unstaged 2 ACTION"},
 		{KeyPlacement("TOPIC", "TABLE"), "note:key placement TOPIC TABLE"},
+		{FirstTopicIDs(2), "note:first topic ids 2"},
 		{ReplicationSlot("SLOT", "DATABASE", "SERVER"), "note:replication slot SLOT of DATABASE on SERVER"},
 		{HostedWriting("ACTION"), "note:hosted writing ACTION"},
 		{HostedSink("ACTION", "TABLE"), "note:hosted sink ACTION TABLE"},
