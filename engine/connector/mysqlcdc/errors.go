@@ -30,7 +30,7 @@ func denied(err error) bool {
 func noSuchTable(err error) bool { return errors.Is(err, &driver.MySQLError{Number: 1146}) }
 
 // restartAdvice is what to do when the log cannot continue.
-const restartAdvice = "submit the job again with startup.mode = initial to copy the tables again"
+const restartAdvice = "delete the rows of the job's tables from the target, and submit the job again with startup.mode = initial"
 
 // causes explain errReading by parts of its texts.
 var causes = []struct{ text, cause string }{
