@@ -115,13 +115,17 @@ func TestACanceledJobReadsARecreatedTopicOnce(t *testing.T) {
 	j.send(1, 2)
 	j.start("earliest")
 	j.has("1 2")
+	j.awaitCheckpoint()
 	j.cancel()
 
 	j.must(kafkatopic.Delete(t.Context(), j.client, j.name))
 	j.client.PurgeTopicsFromClient(j.name)
 	j.must(kafkatopic.Create(t.Context(), j.client, 1, j.name))
 	j.send(3, 4, 5)
-	j.start("earliest", "--restore", j.name)
+	var stale kadm.Offsets // as after a commit that came too late
+	stale.AddOffset(j.name, 0, 2, -1)
+	j.must(kadm.NewClient(j.client).CommitAllOffsets(t.Context(), j.name, stale))
+	j.start("group_offsets", "--restore", j.name)
 	j.has("1 2 3 4 5")
 	j.cancel()
 

@@ -115,6 +115,11 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 		e.reportKeyless(t)
 		e.firsts.reconcile(t.schema.Table(), e.known[t.schema.Table()])
 		for _, p := range found {
+			isRecreated := e.known[t.schema.Table()][p.Topic].First != ""
+			if isRecreated && e.task.DeletedCheckpoint > 0 { // as in search; the group may have the offsets of the old topic
+				p.From = 0
+				p.Earliest = true
+			}
 			split, err := e.split(t, p)
 			if err != nil {
 				return out, err

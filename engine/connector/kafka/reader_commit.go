@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"seikan/engine/foundation/pause"
 	"seikan/engine/plugin"
@@ -20,7 +21,7 @@ func (r *reader) CheckpointComplete(ctx context.Context, _ int64, splits []plugi
 	if !r.s.commits {
 		return nil
 	}
-	groups := map[string]kadm.Offsets{}
+	groups := map[string][]readOffset{}
 	for _, split := range splits {
 		p, err := partitionOf(split)
 		if err != nil {
@@ -30,11 +31,7 @@ func (r *reader) CheckpointComplete(ctx context.Context, _ int64, splits []plugi
 		if t == nil {
 			continue
 		}
-		offsets := groups[t.start.group]
-		if old, ok := offsets.Lookup(p.Topic, p.Partition); !ok || split.At.Rows < old.At { // the least of several tables
-			offsets.AddOffset(p.Topic, p.Partition, split.At.Rows, -1)
-		}
-		groups[t.start.group] = offsets
+		groups[t.start.group] = append(groups[t.start.group], readOffset{partition: p, next: split.At.Rows})
 	}
 	const work = "a commit of consumer offsets"
 	gate := pause.From(ctx)
@@ -53,14 +50,68 @@ func (r *reader) CheckpointComplete(ctx context.Context, _ int64, splits []plugi
 			<-before // an older commit must not come last
 		}
 		for group, offsets := range groups {
-			answer, err := r.admin.CommitOffsets(ctx, group, offsets)
-			if err = errors.Join(err, answer.Error()); err != nil {
+			if err := r.commit(ctx, group, offsets); err != nil {
 				r.warned.Warn(r.task.Log, "commit "+group, "cannot commit offsets to the consumer group; this run is not affected, "+
 					"but the next one with start_mode = group_offsets may repeat rows", "error", r.s.connection.failed(useGroup(group), err))
 			}
 		}
 	}()
 	return nil
+}
+
+// readOffset is the offset of the next message that a reader needs from a partition.
+type readOffset struct {
+	partition
+	next int64
+}
+
+// commit stores offsets in a consumer group. It leaves out those of topics that have been recreated, because the group knows
+// topics only by name, and its next consumer would skip the first messages of the new topic.
+func (r *reader) commit(ctx context.Context, group string, read []readOffset) error {
+	ids, err := r.currentTopicIDs(ctx, read)
+	if err != nil {
+		return err
+	}
+	var offsets kadm.Offsets
+	for _, at := range read {
+		if at.ID != "" && at.ID != ids[at.Topic] {
+			continue
+		}
+		if old, ok := offsets.Lookup(at.Topic, at.Partition); !ok || at.next < old.At { // the least of several tables
+			offsets.AddOffset(at.Topic, at.Partition, at.next, -1)
+		}
+	}
+	if len(offsets) == 0 {
+		return nil
+	}
+	answer, err := r.admin.CommitOffsets(ctx, group, offsets)
+	return errors.Join(err, answer.Error())
+}
+
+// currentTopicIDs returns the IDs of the topics that exist, by name. Unlike kadm, it does not use the client's cache.
+func (r *reader) currentTopicIDs(ctx context.Context, read []readOffset) (map[string]string, error) {
+	ids := map[string]string{}
+	request := kmsg.NewPtrMetadataRequest()
+	for _, at := range read {
+		if _, requested := ids[at.Topic]; !requested {
+			ids[at.Topic] = ""
+			request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: kmsg.StringPtr(at.Topic)})
+		}
+	}
+	answer, err := request.RequestWith(ctx, r.client)
+	if err != nil {
+		return nil, err
+	}
+	for _, topic := range answer.Topics {
+		err := kerr.ErrorForCode(topic.ErrorCode)
+		if err != nil && !errors.Is(err, kerr.UnknownTopicOrPartition) {
+			return nil, err
+		}
+		if topic.Topic != nil {
+			ids[*topic.Topic] = idOf(kadm.TopicDetail{ID: topic.TopicID})
+		}
+	}
+	return ids, nil
 }
 
 // AcknowledgeEnd implements plugin.EndAcknowledger: it moves the consumer groups to where a batch job has ended. It moves none
