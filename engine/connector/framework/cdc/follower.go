@@ -37,7 +37,7 @@ type follower struct {
 
 	cascades *cascadeGraph // nil if no foreign key changes rows
 
-	endDue bool // the section ends with the current transaction
+	endDue bool // the section ends with the current transaction, or with a later one if it must; see mayEnd
 	// regroup is where the section ends because the job's tables have changed. It is the end of the log at the time when
 	// the reader learned of the change, so no writer has later rows.
 	regroup atomic.Pointer[Offset]
@@ -76,7 +76,7 @@ func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (
 	if err := f.noteRequests(ctx); err != nil {
 		return nil, err
 	}
-	if !sec.Brief && r.task.Transformed && f.approves() { // a transform may name the new columns already
+	if !sec.Brief && r.task.Transformed && f.approves() && f.mayEnd() { // a transform may name the new columns already
 		return f, f.endAtOnce()
 	}
 	f.endDue = f.endDue || len(f.at.Options) > 0
@@ -123,6 +123,13 @@ func (f *follower) endIfIncidents() {
 	if len(f.at.Incidents) > 0 {
 		f.endDue = true
 	}
+}
+
+// mayEnd reports whether the follower has passed all rows of the section that a ledger has. If the section ended before, the
+// next one would number these rows anew, and the ledger would take them a second time.
+func (f *follower) mayEnd() bool {
+	ahead := f.split.Ahead
+	return len(ahead) == 0 || f.rows >= ahead[len(ahead)-1].Rows
 }
 
 // endAtOnce ends the section after the events that precede its rows.

@@ -235,7 +235,7 @@ func (s *session) betweenTransactions(ctx context.Context, end *endReason) (*end
 	switch {
 	case end != nil:
 		return end, nil
-	case f.endDue:
+	case f.endDue && f.mayEnd():
 		return &endReason{}, nil
 	case f.copier.active() && len(f.at.Incidents) == 0:
 		return f.copyPage(ctx, s.collector)

@@ -163,6 +163,16 @@ func (p *Positions) advanceAll(s *splitPositions, split string, to record.Positi
 	}
 }
 
+// advanceParts applies a position that comes without rows to the tables whose parts it completes. A staged writer has no shared
+// position that would cover these parts.
+func (p *Positions) advanceParts(s *splitPositions, end *record.Batch) {
+	for table, from := range p.parts {
+		if from == end.From.Rows {
+			p.advance(s, p.row(s, table, end.Split), end.To)
+		}
+	}
+}
+
 // Moved reports whether Store has something to write. p may be nil.
 func (p *Positions) Moved() bool { return p != nil && len(p.changed) > 0 }
 
@@ -263,6 +273,9 @@ func (p *Positions) Accept(ctx context.Context, table int, b *record.Batch) (*re
 	s, err := p.load(ctx, plugin.AllTables, b.Split)
 	if err != nil {
 		return nil, err
+	}
+	if table == plugin.AllTables && p.staged {
+		p.advanceParts(s, b)
 	}
 	for t, from := range p.parts {
 		if t == table || from != b.From.Rows || table == plugin.AllTables {
