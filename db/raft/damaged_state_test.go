@@ -3,10 +3,14 @@ package raft
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	hraft "github.com/hashicorp/raft"
+	rlog "github.com/rqlite/rqlite/v8/store/log"
 
 	"seikan/appliance/testbed/wait"
 )
@@ -200,5 +204,87 @@ func TestANodeKilledWhileItDeletesAnOldSnapshotStarts(t *testing.T) {
 	}
 	if got := number(t, n.again(t).ready(t).LeaderStore(), "SELECT count(*) FROM op"); got != 1 {
 		t.Errorf("%d rows after the start", got)
+	}
+}
+
+// emptySnapshotMeta truncates the meta.json of a stopped node's only snapshot, and returns its path and former content.
+func emptySnapshotMeta(t *testing.T, n *testNode) (path string, content []byte) {
+	t.Helper()
+	path = filepath.Join(strings.TrimSuffix(snapshotFile(t, n.cfg.Dir), ".db"), metaFile)
+	content, err := os.ReadFile(path)
+	if err == nil {
+		err = os.Truncate(path, 0)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return path, content
+}
+
+func TestANodeKilledWhileItRewritesTheMetaFileOfASnapshotStarts(t *testing.T) {
+	t.Parallel()
+	n := single(t)
+	write(t, n.LeaderStore(), op("a"))
+	if err := errors.Join(n.Snapshot(), n.stop()); err != nil {
+		t.Fatal(err)
+	}
+	emptySnapshotMeta(t, n)
+	if got := number(t, n.again(t).ready(t).LeaderStore(), "SELECT count(*) FROM op"); got != 1 {
+		t.Errorf("%d rows after the start", got)
+	}
+}
+
+func TestTheMetaFileOfASnapshotIsRebuiltOnlyFromACompleteLog(t *testing.T) {
+	t.Parallel()
+	n := single(t)
+	write(t, n.LeaderStore(), op("a"))
+	if err := errors.Join(n.Snapshot(), n.stop()); err != nil {
+		t.Fatal(err)
+	}
+	store := filepath.Join(n.cfg.Dir, storeDir)
+	older := filepath.Join(strings.TrimSuffix(snapshotFile(t, n.cfg.Dir), ".db"), metaFile)
+	olderMeta, err := readSnapshotMeta(filepath.Dir(older))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, olderContent := emptySnapshotMeta(t, n)
+	requireRebuilt(t, store, older, olderContent)
+
+	withoutSize := bytes.Replace(olderContent, fmt.Appendf(nil, `"Size":%d`, olderMeta.Size), []byte(`"Size":0`), 1)
+	if err := os.WriteFile(older, withoutSize, 0o600); err != nil || bytes.Equal(withoutSize, olderContent) {
+		t.Fatalf("the size stays in %s (error: %v)", withoutSize, err)
+	}
+	requireRebuilt(t, store, older, olderContent)
+
+	n = n.again(t).ready(t)
+	write(t, n.LeaderStore(), op("b"))
+	if err := errors.Join(n.Snapshot(), n.stop()); err != nil {
+		t.Fatal(err)
+	}
+	logs, err := rlog.New(filepath.Join(store, logFile), false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(logs.DeleteRange(1, olderMeta.Index), logs.Close()); err != nil {
+		t.Fatal(err)
+	}
+	newer, newerContent := emptySnapshotMeta(t, n)
+	if err := repairSnapshotMeta(store); !errors.Is(err, hraft.ErrLogNotFound) { // as after a snapshot from the leader
+		t.Fatalf("error is %v", err)
+	}
+
+	if err := errors.Join(os.Mkdir(filepath.Dir(older), 0o700), os.WriteFile(older, olderContent, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	requireRebuilt(t, store, newer, newerContent)
+}
+
+func requireRebuilt(t *testing.T, store, path string, want []byte) {
+	t.Helper()
+	if err := repairSnapshotMeta(store); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := os.ReadFile(path); err != nil || !bytes.Equal(got, want) {
+		t.Fatalf("%s has %q, want %q (error: %v)", path, got, want, err)
 	}
 }

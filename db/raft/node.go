@@ -217,7 +217,7 @@ func (n *Node) openStore() error {
 	st.SnapshotThresholdWALSize = 4 << 20
 	st.SnapshotInterval = 10 * time.Second
 	var err error
-	n.capture.during(func() { err = openGuarded(st) })
+	n.capture.during(func() { err = openGuarded(st, dir) })
 	if err == nil {
 		if err = quickCheck(st); err == nil {
 			return n.useStore(st)
@@ -247,8 +247,8 @@ func (n *Node) useStore(st *store.Store) error {
 	return setCommitTimeout(inner, n.cfg.commitInterval())
 }
 
-// openGuarded turns the panics of bbolt on a damaged file into errors.
-func openGuarded(st *store.Store) (err error) {
+// openGuarded opens the store in a directory, and turns the panics of bbolt on a damaged file into errors.
+func openGuarded(st *store.Store, dir string) (err error) {
 	old := debug.SetPanicOnFault(true)
 	defer debug.SetPanicOnFault(old)
 	defer func() {
@@ -256,6 +256,9 @@ func openGuarded(st *store.Store) (err error) {
 			err = fmt.Errorf("panic: %v", p)
 		}
 	}()
+	if err := repairSnapshotMeta(dir); err != nil {
+		return fmt.Errorf("repair the newest snapshot: %w", err)
+	}
 	return st.Open()
 }
 

@@ -16,36 +16,29 @@ const snapshotsDir = "rsnapshots"
 // finishReaping deletes what is left of superseded snapshots. rqlite deletes such a snapshot file by file, and refuses to open
 // a store in which a crash has left the directory without its meta.json.
 func finishReaping(dir string) error {
-	entries, err := os.ReadDir(dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
+	snapshots, err := listSnapshots(dir)
 	if err != nil {
 		return err
 	}
 	var newest []uint64 // the order of the newest complete snapshot
-	partial := map[string][]uint64{}
-	for _, e := range entries {
-		order := snapshotOrder(e.Name())
-		if !e.IsDir() || order == nil {
-			continue
-		}
-		_, err := os.Stat(filepath.Join(dir, e.Name(), "meta.json"))
+	var partial [][]uint64
+	for _, order := range snapshots {
+		_, err := os.Stat(filepath.Join(dir, snapshotName(order), metaFile))
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
-			partial[e.Name()] = order
+			partial = append(partial, order)
 		case err != nil:
 			return err
-		case slices.Compare(order, newest) > 0:
+		default:
 			newest = order
 		}
 	}
-	for name, order := range partial {
+	for _, order := range partial {
 		// Until the newest snapshot has its database, rqlite may need that of an older one.
 		if slices.Compare(order, newest) >= 0 || !hasDatabase(dir, newest) {
 			continue
 		}
-		path := filepath.Join(dir, name)
+		path := filepath.Join(dir, snapshotName(order))
 		if err := errors.Join(os.RemoveAll(path+".db"), os.RemoveAll(path)); err != nil {
 			return err
 		}
