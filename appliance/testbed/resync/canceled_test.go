@@ -109,6 +109,10 @@ func TestAJobThatStartsAtItsSlotMissesNothingAfterACancel(t *testing.T) {
 	j.state("users", "following")
 	j.source.run("INSERT INTO users VALUES (1, 'a')")
 	j.equal("SELECT * FROM users")
+	idle := j.source.run("CREATE TABLE unfollowed (n int); SELECT pg_current_wal_lsn()")
+	j.await("the slot has passed the ledger", func() string {
+		return j.source.run("SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE database = current_database() AND confirmed_flush_lsn < '" + idle + "'")
+	})
 
 	j.cancelAndRestore("INSERT INTO users VALUES (2, 'b')")
 	j.source.run("INSERT INTO users VALUES (3, 'c')")

@@ -156,6 +156,7 @@ func newConfig(ctx context.Context, job plugin.Job, opts *option.Values) (*cdc.C
 	switch opts.String("startup.mode") {
 	case earliest:
 		config.StartIsFixed = true // the job borrows the slot, so a cancel leaves it
+		config.StartIsConfirmed = true
 		config.Start = func(_ context.Context, prepared cdc.Offset) (cdc.Offset, error) { return prepared, nil }
 	case latest:
 		config.Start = func(ctx context.Context, _ cdc.Offset) (cdc.Offset, error) { return db.End(ctx) }

@@ -12,14 +12,14 @@ const missedAfterCancel = "the job was canceled and lost its position in the log
 // startAfterCancel prepares the start of a job whose targets have the rows of a canceled run. Unless the job starts at a fixed
 // position, the log since the cancel is not read. So a table is out of sync, except if a new copy deletes its other rows.
 func (e *enumerator) startAfterCancel(first *section) {
-	if e.source.startIsFixed {
-		return
-	}
 	if e.renewsSplits() {
 		// The IDs of splits include this number, and a ledger skips the splits that it knows. Each section of the canceled run
 		// needed a checkpoint, so none had a higher number.
 		e.Skipped = int(e.task.DeletedCheckpoint) + 1
 		e.Section = e.Skipped
+	}
+	if e.source.startIsFixed {
+		return
 	}
 	for _, t := range e.Tables {
 		if !e.clearsAtStart(t) {
@@ -30,12 +30,17 @@ func (e *enumerator) startAfterCancel(first *section) {
 
 // renewsSplits reports whether the job starts with splits that no ledger knows, instead of continuing where a ledger is.
 func (e *enumerator) renewsSplits() bool {
+	hasAppendOnly := slices.ContainsFunc(e.Tables, e.isAppendOnly)
+	if e.source.startIsFixed {
+		// A ledger moves only with rows, so an idle job confirms offsets beyond it. Rows with a key can be written again instead.
+		return e.source.startsConfirmed && !hasAppendOnly
+	}
 	mustCopyAllRows := slices.ContainsFunc(e.Tables, e.clearsAtStart)
 	if e.source.cancelDropsLog || mustCopyAllRows {
 		return true
 	}
 	// Only the ledger can bring back the changes that a new copy would not.
-	return e.source.start == nil && !slices.ContainsFunc(e.Tables, e.isAppendOnly)
+	return e.source.start == nil && !hasAppendOnly
 }
 
 func (e *enumerator) isAppendOnly(t *record.Schema) bool { return !e.source.overwrites(e.task, t) }

@@ -21,6 +21,8 @@ type Config struct {
 	Start func(ctx context.Context, prepared Offset) (Offset, error)
 	// StartIsFixed indicates that Start fails rather than pass changes that the job has not read, even if it is called again later.
 	StartIsFixed bool
+	// StartIsConfirmed indicates that Start returns the offset that the job has last confirmed, and that the log before it is gone.
+	StartIsConfirmed bool
 	// CancelDropsLog indicates that Release makes the server discard the log that the job has not read.
 	CancelDropsLog bool
 	// Handed is plugin.Job.HandedPosition. It takes precedence over Start.
@@ -66,6 +68,7 @@ type source struct {
 	capture         Capture
 	start           func(ctx context.Context, prepared Offset) (Offset, error)
 	startIsFixed    bool
+	startsConfirmed bool
 	cancelDropsLog  bool
 	handed          json.RawMessage
 	stop            func(ctx context.Context) (Offset, error)
@@ -105,6 +108,7 @@ func NewSource(c Config) plugin.Source {
 		capture:         c.Capture,
 		start:           c.Start,
 		startIsFixed:    c.StartIsFixed,
+		startsConfirmed: c.StartIsConfirmed,
 		cancelDropsLog:  c.CancelDropsLog,
 		handed:          c.Handed,
 		stop:            c.Stop,
