@@ -22,6 +22,7 @@ const (
 	rowRefused   = "%s rejected the row"
 	badStatement = "%s statement failed"
 	expecting    = "expected %s"
+	withAdvice   = "%s; %s"
 )
 
 // internalSteps are the contexts that tell a person nothing.
@@ -111,6 +112,7 @@ type scene struct {
 	owner    *advice.Message // a vertex or an option, or nil
 	headline *advice.Message // of the innermost attempt, or nil
 	places   []*advice.Message
+	advised  bool // the error has advice of its own
 }
 
 func (at scene) is(formats ...string) bool {
@@ -121,6 +123,7 @@ func (s *shortener) shorten(m *advice.Message, at scene) *advice.Message {
 	context, cause := splitContext(m)
 	switch {
 	case context == nil && beginsWithPart(m):
+		at.advised = at.advised || m.Text == withAdvice
 		return withArg(m, 0, s.shorten(m.Args[0], at))
 	case context == nil:
 		return s.sentence(at, s.withoutDialing(m, at))
@@ -159,7 +162,8 @@ func (s *shortener) absorb(context *advice.Message, at *scene) bool {
 	case locations[context.Text] != "":
 		at.places = append(at.places, reworded(locations[context.Text]))
 	case context.Text == "%s: %s" && context.Args[0].Text == badStatement:
-		if !at.is(cannotWriteTable) { // those statements are generated, and may name a staging table
+		isGenerated := at.is(cannotWriteTable) // and may name a staging table
+		if !isGenerated && !at.advised {
 			s.remedy = advice.New("check the statement: %s", context.Args[1])
 		}
 	default:

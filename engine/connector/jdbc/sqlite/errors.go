@@ -10,6 +10,7 @@ import (
 	sqlite3 "modernc.org/sqlite/lib"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 )
 
@@ -25,6 +26,25 @@ func (files) Topic(err error) dialect.Topic {
 		return dialect.SetupTopic
 	}
 	return dialect.AnyTopic
+}
+
+// Hint implements dialect.Errors.
+func (files) Hint(err error, _ string) *advice.Message {
+	e, ok := errors.AsType[*sqlite.Error](err)
+	if !ok {
+		return nil
+	}
+	switch e.Code() & 0xff {
+	case sqlite3.SQLITE_NOTADB:
+		return advice.New("check that the path names an unencrypted SQLite file")
+	case sqlite3.SQLITE_FULL, sqlite3.SQLITE_IOERR: // a full disk causes either, depending on the file that grows
+		return advice.New("check the disk and its free space, for both the SQLite file and temporary files")
+	case sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED:
+		return advice.New("another connection held the file for all of busy_timeout: "+
+			"a reader blocks writers unless the file has a write-ahead log; %s",
+			advice.Set("properties.journal_mode", "WAL").InSink().Worded("set properties { journal_mode = WAL } in the sink"))
+	}
+	return nil
 }
 
 var (

@@ -262,18 +262,6 @@ func (d files) LedgerDDL(table string) string {
 )`
 }
 
-func (d files) Hint(err error, _ string) *advice.Message {
-	if e, ok := errors.AsType[*sqlite.Error](err); ok && e.Code() == sqlite3.SQLITE_NOTADB {
-		return advice.New("check that the path names an unencrypted SQLite file")
-	}
-	if d.Classify(err) != dialect.Locked {
-		return nil
-	}
-	return advice.New("another connection held the file for all of busy_timeout: "+
-		"a reader blocks writers unless the file has a write-ahead log; %s",
-		advice.Set("properties.journal_mode", "WAL").InSink().Worded("set properties { journal_mode = WAL } in the sink"))
-}
-
 func (files) Duplicate(err error) bool {
 	var e *sqlite.Error
 	return errors.As(err, &e) && e.Code() == sqlite3.SQLITE_CONSTRAINT_UNIQUE
