@@ -88,6 +88,25 @@ func TestAnErrorOnATerminalIsOneSentenceAndARemedy(t *testing.T) {
 	}
 }
 
+func TestARetryAndItsFailureBlameTheDiskInTheSameWords(t *testing.T) {
+	b := newBench(t)
+	db, _ := newShop(b)
+	if _, err := db.Exec("CREATE TABLE large (v TEXT)"); err != nil {
+		t.Fatal(err)
+	}
+	b.file("large.conf", `env { job.retry.times = 1, job.retry.interval.seconds = 0 }
+source { FakeSource { row.num = 1, schema { fields { v = string } } } }
+sink { Jdbc { url = "jdbc:sqlite:shop.db", query = "INSERT INTO large VALUES (? || hex(zeroblob(20000000)))" } }`)
+	const cause = "error: the sink's query failed, table fake: disk I/O error (778); " +
+		"check the disk and its free space, for both the SQLite file and temporary files"
+
+	reader := manual.NewReader(t)
+	reader.Dir = b.dir
+	reader.Follow("```\n$ ulimit -f 16384; seikan run large.conf || echo failed\n" +
+		"warning: pipeline failed; retrying\n" + cause + "; retry: 1; …\n" +
+		cause + "\nto resume it after fixing the cause: …\nfailed\n```")
+}
+
 func TestOnlyARedirectedErrorOfAClusterNamesThePipeline(t *testing.T) {
 	b := newBench(t)
 	c := b.startDev(1)

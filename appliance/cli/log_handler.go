@@ -106,17 +106,26 @@ func (h wordedHandler) Handle(ctx context.Context, r slog.Record) error {
 		return h.Handler.Handle(ctx, r)
 	}
 	reader := h.t.reader()
+	isRetry := false
 	for a := range r.Attrs {
 		switch a.Key {
 		case "table":
 			reader.Subject.Table = a.Value.String()
 		case "column":
 			reader.Subject.Column = a.Value.String()
+		case "retry":
+			isRetry = true
 		}
 	}
+	// People read the error of an attempt in the same words as that of the run. A log keeps the full text.
+	_, forPeople := h.Handler.(plainHandler)
+	shortens := isRetry && forPeople && h.t.concise
 	worded := slog.NewRecord(r.Time, r.Level, h.t.renderFor(reader, cmp.Or(advice.Logged(ctx), advice.Text(r.Message))), r.PC)
 	for a := range r.Attrs {
 		if message, ok := a.Value.Any().(error); ok {
+			if shortens {
+				message, _ = reader.Shorten(message) // the last error has the remedy
+			}
 			a = slog.String(a.Key, h.t.renderFor(reader, message))
 		} else if remedy, ok := a.Value.Any().(report.LoggedRemedy); ok {
 			a = slog.String(a.Key, h.t.renderFor(reader, remedy.Message))
