@@ -316,11 +316,16 @@ func (j *Jobs) Jobs(ctx context.Context, f Filter, after string, limit int) (job
 // SetDesired records what the user requested. Repeating a request is not an error. It returns
 // ErrConflict if the job has ended or CanRequest does not allow the change.
 func (j *Jobs) SetDesired(ctx context.Context, id string, want Desired) (Job, error) {
+	return j.change(ctx, "set desired state of job "+id, id, j.desiring(id, want))
+}
+
+// desiring is the change that SetDesired makes.
+func (j *Jobs) desiring(id string, want Desired) jobChange {
 	action := JobCanceled
 	if want == WantSavepoint {
 		action = JobSavepoint
 	}
-	return j.change(ctx, "set desired state of job "+id, id, func(_ context.Context, job *Job) ([]db.Statement, error) {
+	return func(ctx context.Context, job *Job) ([]db.Statement, error) {
 		switch {
 		case job.Desired == want && !job.Status.Ended():
 			return nil, nil
@@ -336,7 +341,7 @@ func (j *Jobs) SetDesired(ctx context.Context, id string, want Desired) (Job, er
 		}
 		return append(out, db.S("UPDATE job SET desired = ? WHERE id = ?", string(want), id),
 			j.event(id, "DESIRED", string(want), detail)), nil
-	})
+	}
 }
 
 // Claim changes the owner of a job, the node or process that runs it, and increases its attempt. It
@@ -354,10 +359,12 @@ func (j *Jobs) Claim(ctx context.Context, id, from, owner string) (Job, error) {
 	})
 }
 
-// change updates the row of one job. decide gets the current row, modifies it and returns the
-// statements that make the same changes, or nil if there is nothing to do. The result is the
-// updated row.
-func (j *Jobs) change(ctx context.Context, what, id string, decide func(context.Context, *Job) ([]db.Statement, error)) (Job, error) {
+// jobChange gets the current row of a job, modifies it and returns the statements that make the
+// same changes, or nil if there is nothing to do.
+type jobChange func(context.Context, *Job) ([]db.Statement, error)
+
+// change updates the row of one job, and returns the updated row.
+func (j *Jobs) change(ctx context.Context, what, id string, decide jobChange) (Job, error) {
 	op := j.newID()
 	return guarded(ctx, j, what, op, func(ctx context.Context) (d decision[Job], err error) {
 		job, err := j.mustFind(ctx, id)

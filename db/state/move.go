@@ -58,9 +58,13 @@ func (j *Jobs) Move(ctx context.Context, id string, m Move) (Job, error) {
 			return Job{}, fmt.Errorf("set status of job %s: no transition from %s to %s", id, s, m.To)
 		}
 	}
+	return j.change(ctx, fmt.Sprintf("set status of job %s to %s", id, m.To), id, j.moving(id, m))
+}
+
+// moving is the change that Move makes.
+func (j *Jobs) moving(id string, m Move) jobChange {
 	m.Error = storable(m.Error)
-	what := fmt.Sprintf("set status of job %s to %s", id, m.To)
-	return j.change(ctx, what, id, func(ctx context.Context, job *Job) ([]db.Statement, error) {
+	return func(ctx context.Context, job *Job) ([]db.Statement, error) {
 		if !m.Allows(job.Status) {
 			return nil, fmt.Errorf("%w: job %s is %s and cannot become %s now", ErrConflict, id, job.Status, m.To)
 		}
@@ -101,7 +105,7 @@ func (j *Jobs) Move(ctx context.Context, id string, m Move) (Job, error) {
 		}
 		parts, err := j.keepErrorParts(ctx, *job, m)
 		return append(statements, parts...), err
-	})
+	}
 }
 
 // allAcknowledged: acknowledging a checkpoint also acknowledges all earlier ones.

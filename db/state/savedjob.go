@@ -240,12 +240,9 @@ func (j *Jobs) AdvanceSavedJob(ctx context.Context, s SavedJob, run *Submit, fol
 	_, err := once(ctx, j, "start job "+s.Name, op, func() (d decision[struct{}], err error) {
 		var updates, events []db.Statement
 		for _, next := range append([]SavedJob{s}, followers...) {
-			stored, err := j.SavedJob(ctx, next.Name)
+			stored, err := j.readUnchanged(ctx, next)
 			if err != nil {
 				return d, err
-			}
-			if stored.revision != next.revision {
-				return d, fmt.Errorf("%w: the saved job has changed", ErrConflict)
 			}
 			updates = append(updates, next.update()...)
 			events = append(events, j.returnEvent(stored, next)...)
@@ -267,6 +264,44 @@ func (j *Jobs) AdvanceSavedJob(ctx context.Context, s SavedJob, run *Submit, fol
 		return d, nil
 	})
 	return err
+}
+
+// StopLastRun requests a savepoint of the last run of s. It returns ErrConflict as SetDesired does, or if the saved job has
+// changed since it was read.
+func (j *Jobs) StopLastRun(ctx context.Context, s SavedJob) error {
+	return j.changeLastRun(ctx, "stop job "+s.Name, s, j.desiring(s.JobID, WantSavepoint))
+}
+
+// FailLastRun moves the last run of s to FAILING, so that the master stops it as any run that fails. It returns ErrConflict as
+// Move does, or if the saved job has changed since it was read.
+func (j *Jobs) FailLastRun(ctx context.Context, s SavedJob, reason string) error {
+	failing := Move{To: Failing, Error: reason, Failure: &Failure{Summary: reason}}
+	return j.changeLastRun(ctx, "fail job "+s.Name, s, j.moving(s.JobID, failing))
+}
+
+// changeLastRun changes the last run of s only while s is unchanged. A resumed run keeps its ID, so the ID alone does not tell
+// the run that the caller has seen from its successor.
+func (j *Jobs) changeLastRun(ctx context.Context, what string, s SavedJob, decide jobChange) error {
+	_, err := j.change(ctx, what, s.JobID, func(ctx context.Context, job *Job) ([]db.Statement, error) {
+		if _, err := j.readUnchanged(ctx, s); err != nil {
+			return nil, err
+		}
+		statements, err := decide(ctx, job)
+		if err != nil || statements == nil {
+			return nil, err
+		}
+		return append(unchanged(s), statements...), nil
+	})
+	return err
+}
+
+// readUnchanged returns s as it is stored, or ErrConflict if it has changed since it was read.
+func (j *Jobs) readUnchanged(ctx context.Context, s SavedJob) (SavedJob, error) {
+	stored, err := j.SavedJob(ctx, s.Name)
+	if err == nil && stored.revision != s.revision {
+		err = fmt.Errorf("%w: the saved job has changed", ErrConflict)
+	}
+	return stored, err
 }
 
 // unchanged guards a write against changes of a saved job since it was read.

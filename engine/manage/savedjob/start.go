@@ -235,9 +235,9 @@ func (v *Service) step(ctx context.Context, name string) error {
 	ctx = state.WithActor(ctx, by)
 	switch action {
 	case schedule.Fail:
-		err = v.failLateRun(ctx, s)
+		err = v.Jobs.FailLastRun(ctx, s, fmt.Sprintf("the run exceeded the job's time limit of %v", s.TimeLimit))
 	case schedule.Stop:
-		_, err = v.Jobs.SetDesired(ctx, s.JobID, state.WantSavepoint)
+		err = v.Jobs.StopLastRun(ctx, s)
 	case schedule.Start, schedule.Resume:
 		how := startRequest{user: by.Name, resumes: action == schedule.Resume, startsOver: s.Request == state.RequestStartOver}
 		how.recovers = how.resumes && f.Interrupted.ID != ""
@@ -290,13 +290,6 @@ func (v *Service) rejectedBy(ctx context.Context, jobID string) (int64, error) {
 		return 0, fmt.Errorf("read the counters of job %s: %w", jobID, err)
 	}
 	return task.Sum(counters, "DirtyCount"), nil
-}
-
-// failLateRun lets the master stop the last run of a job as it stops any run that fails.
-func (v *Service) failLateRun(ctx context.Context, s state.SavedJob) error {
-	reason := fmt.Sprintf("the run exceeded the job's time limit of %v", s.TimeLimit)
-	_, err := v.Jobs.Move(ctx, s.JobID, state.Move{To: state.Failing, Error: reason, Failure: &state.Failure{Summary: reason}})
-	return err
 }
 
 // startRequest says how a saved job is started.
