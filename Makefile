@@ -218,7 +218,7 @@ ifndef SEIKAN_RELEASE_CHECK
 packages-ready packages-test: export PGO = off
 endif
 
-packages-ready: ## make ahead of time what packages-test links, calls and boots
+packages-ready: web/console/node_modules/.package-lock.json ## make ahead of time what packages-test links, calls and boots
 	@$(DISTDO) tools
 	@command -v gpg >/dev/null && command -v apt-ftparchive >/dev/null || { apt-get update -qq && apt-get install -y -qq gnupg apt-utils; }
 	@SYSTEMD_EXTRA="rpm rpmlint lintian openssh-server openssh-client" appliance/testbed/parts/systemd.sh install
