@@ -8,8 +8,8 @@ import (
 // AppendNumeral appends the text that a query selects for a numeric as a record.Numeral: with places digits after the point if
 // they are enough, and otherwise with the digits of the value.
 func AppendNumeral(dst, v []byte, places int) ([]byte, error) {
-	if len(v) < numericHeader || len(v) != numericHeader+2*int(binary.BigEndian.Uint16(v)) {
-		return dst, short(v, numericOID)
+	if err := checkNumeric(v); err != nil {
+		return dst, err
 	}
 	switch binary.BigEndian.Uint16(v[4:]) {
 	case 0:

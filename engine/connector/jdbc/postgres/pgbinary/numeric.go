@@ -16,11 +16,31 @@ import (
 // A numeric value has a header of four 16-bit numbers (digits, weight of the first one, sign, digits after the point to show),
 // and then its digits in base 10000.
 const (
-	numericHeader = 8
-	negative      = 0x4000
-	notANumber    = 0xC000
-	infinite      = 0xD000 // and 0xF000
+	numericHeader    = 8
+	numericBase      = 10000
+	negative         = 0x4000
+	notANumber       = 0xC000
+	infinite         = 0xD000
+	negativeInfinite = 0xF000
 )
+
+// checkNumeric returns an error unless v has the form of a numeric value. The parsers rely on that form.
+func checkNumeric(v []byte) error {
+	if len(v) < numericHeader || len(v) != numericHeader+2*int(binary.BigEndian.Uint16(v)) {
+		return fmt.Errorf("a damaged numeric value: its header does not match its %d bytes", len(v))
+	}
+	switch sign := binary.BigEndian.Uint16(v[4:]); sign {
+	case 0, negative, notANumber, infinite, negativeInfinite:
+	default:
+		return fmt.Errorf("a damaged numeric value: its sign is %#x", sign)
+	}
+	for i := numericHeader; i < len(v); i += 2 {
+		if binary.BigEndian.Uint16(v[i:]) >= numericBase {
+			return errors.New("a damaged numeric value: a digit is above 9999")
+		}
+	}
+	return nil
+}
 
 // NaN stands for that value in a verbatim DECIMAL column. It has more digits than any number there.
 var NaN = record.NaN.Decimal()
@@ -72,6 +92,9 @@ func decimalDecoder(oid uint32, t record.Type, b *array.Decimal128Builder) func(
 }
 
 func decimalOf(v []byte, t *record.Type, limit *decimal128.Num) (decimal128.Num, error) {
+	if err := checkNumeric(v); err != nil {
+		return decimal128.Num{}, err
+	}
 	if n, minus, ok := parseShort(v, t.Scale); ok && (t.Precision > 19 || n < powers[t.Precision]) {
 		if minus {
 			return decimal128.FromI64(-int64(n)), nil
@@ -97,14 +120,14 @@ func decimalOf(v []byte, t *record.Type, limit *decimal128.Num) (decimal128.Num,
 
 // parseShort returns a value of up to four digits times 10^scale, if that is a whole number of usual size.
 func parseShort(v []byte, scale int) (n uint64, minus, ok bool) {
-	if len(v) < numericHeader || len(v) > numericHeader+8 {
+	if len(v) > numericHeader+8 {
 		return 0, false, false
 	}
 	head := binary.BigEndian.Uint64(v)
 	digits := int(head >> 48)
 	exponent := (int(int16(head>>32))-digits+1)*4 + scale
 	minus = uint16(head>>16) == negative
-	if (!minus && uint16(head>>16) != 0) || len(v) != numericHeader+2*digits || exponent < -3 {
+	if (!minus && uint16(head>>16) != 0) || exponent < -3 {
 		return 0, false, false
 	}
 	if digits == 0 {
@@ -144,9 +167,6 @@ var errOverflow = advice.Errorf("the number is too large")
 
 // parseNumeric returns a value times 10^scale.
 func parseNumeric(v []byte, scale int) (n uint128, minus bool, err error) {
-	if len(v) < numericHeader {
-		return n, false, fmt.Errorf("a numeric value of %d bytes", len(v))
-	}
 	digits := int(binary.BigEndian.Uint16(v))
 	weight := int(int16(binary.BigEndian.Uint16(v[2:])))
 	sign := binary.BigEndian.Uint16(v[4:])
@@ -158,9 +178,6 @@ func parseNumeric(v []byte, scale int) (n uint128, minus bool, err error) {
 		return n, false, errNaN
 	default:
 		return n, false, infinity(sign != infinite)
-	}
-	if len(v) != numericHeader+2*digits {
-		return n, false, fmt.Errorf("a numeric value of %d bytes with %d digits", len(v), digits)
 	}
 	if digits == 0 {
 		return n, false, nil

@@ -90,6 +90,29 @@ func TestValuesOfTheServer(t *testing.T) {
 	}
 }
 
+func TestADamagedNumericIsAnError(t *testing.T) {
+	t.Parallel()
+	for _, damaged := range []string{
+		"0001000000000000ffff",                 // a digit above 9999
+		"000200000000000200012710",             // the same after the point
+		"000500040000000000012710000100010001", // the same in a long value
+		"00010000123400000001",                 // an unknown sign
+		"0000000080000000",                     // the same without digits
+		"00020000000000000001",                 // a missing digit
+	} {
+		v, err := hex.DecodeString(damaged)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := decode(t, numericOID, (30<<16|2)+4, v); !strings.Contains(got, "damaged numeric") {
+			t.Errorf("%s as a decimal: %s", damaged, got)
+		}
+		if got, err := AppendNumeral(nil, v, 0); err == nil || !strings.Contains(err.Error(), "damaged numeric") {
+			t.Errorf("%s as text: %s, %v", damaged, got, err)
+		}
+	}
+}
+
 func TestSentinels(t *testing.T) {
 	t.Parallel()
 	const dateArrayOID = 1182
