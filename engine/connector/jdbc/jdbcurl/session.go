@@ -49,7 +49,7 @@ func (t *Target) sessionVariables(parameter, text string) error {
 			continue
 		case v.Name == "sql_mode":
 			t.Warnings = append(t.Warnings, "sql_mode in sessionVariables applies only in part: sessions that write always have STRICT_ALL_TABLES and NO_AUTO_VALUE_ON_ZERO, "+
-				"and none has EMPTY_STRING_IS_NULL or PAD_CHAR_TO_FULL_LENGTH")
+				"and none has EMPTY_STRING_IS_NULL or PAD_CHAR_TO_FULL_LENGTH. A sink keeps NO_BACKSLASH_ESCAPES only with query or custom_sql")
 		}
 		t.Variables = append(t.Variables, v)
 	}

@@ -27,6 +27,7 @@ func (d family) Open(c dialect.Endpoint) (*sql.DB, error) {
 	out := &mysqlConnector{settings: Settings(c), plain: mysqlOwns[c.Target.Product].few, zone: c.Target.SessionZone(c.Write), log: c.Log}
 	out.target = c.Target
 	out.scripts = sendsScripts(c)
+	out.defaults = sessionDefaults(c)
 	if c.Verbatim {
 		out.settings = append(out.settings, allowInvalidDates)
 	}
@@ -149,15 +150,28 @@ func Settings(c dialect.Endpoint) []string {
 	return append(append(out, set, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED"), own.settings...)
 }
 
-// mysqlDefaults resets further variables that change results. MySQL and MariaDB have all of them, but a URL of MySQL may lead to an imitation.
-const mysqlDefaults = "SET completion_type = 0, unique_checks = 1, sql_notes = 1, sql_big_selects = 1, sql_safe_updates = 0, sql_auto_is_null = 0, " +
-	"sql_mode = TRIM(BOTH ',' FROM REPLACE(REPLACE(CONCAT(',', @@sql_mode, ','), ',EMPTY_STRING_IS_NULL,', ','), ',PAD_CHAR_TO_FULL_LENGTH,', ','))"
+// sessionDefaults returns the statement that resets further variables that change results. MySQL and MariaDB have all of them,
+// but a URL of MySQL may lead to an imitation.
+func sessionDefaults(c dialect.Endpoint) string {
+	removed := []string{"EMPTY_STRING_IS_NULL", "PAD_CHAR_TO_FULL_LENGTH"}
+	// The catalog escapes backslashes in every mode, and new definitions repeat its text. The SQL of a job may depend on the mode.
+	if c.Write && c.Generated {
+		removed = append(removed, "NO_BACKSLASH_ESCAPES")
+	}
+	modes := "CONCAT(',', @@sql_mode, ',')"
+	for _, mode := range removed {
+		modes = "REPLACE(" + modes + ", '," + mode + ",', ',')"
+	}
+	return "SET completion_type = 0, unique_checks = 1, sql_notes = 1, sql_big_selects = 1, sql_safe_updates = 0, sql_auto_is_null = 0, " +
+		"sql_mode = TRIM(BOTH ',' FROM " + modes + ")"
+}
 
 // mysqlConnector connects to the first host that answers.
 type mysqlConnector struct {
 	target   *jdbcurl.Target
 	hosts    []driver.Connector
 	settings []string
+	defaults string         // see sessionDefaults
 	zone     *time.Location // of the sessions; nil for UTC
 	plain    bool           // the server prepares no statements that write
 	scripts  bool           // see sendsScripts
@@ -202,7 +216,7 @@ func (c *mysqlConnector) prepare(
 			return nil, errors.Join(fmt.Errorf("%s: %w", statement, err), conn.Close())
 		}
 	}
-	if _, err := session.ExecContext(ctx, mysqlDefaults, nil); err != nil && !errors.As(err, new(*mysql.MySQLError)) {
+	if _, err := session.ExecContext(ctx, c.defaults, nil); err != nil && !errors.As(err, new(*mysql.MySQLError)) {
 		return nil, errors.Join(err, conn.Close())
 	}
 	killable := &killableSession{mysqlSession: session, host: host, log: c.log}

@@ -109,6 +109,29 @@ func TestMySQLSessionsOverrideSettingsThatChangeResults(t *testing.T) {
 	})
 }
 
+func TestMySQLDefinitionsKeepTheirBackslashesInEveryMode(t *testing.T) {
+	t.Parallel()
+	jdbctest.OnMySQL(t, func(t *testing.T, db string) {
+		jdbctest.Exec(t, db, `CREATE TABLE s (id int PRIMARY KEY, one enum('a\\b','c\nd'), many set('e\\','f') COMMENT 'C:\\data')`,
+			"INSERT INTO s VALUES (1, 1, 3), (2, 2, 1)")
+		copied(t, db, "table_path = s", db+"&sessionVariables=sql_mode='NO_BACKSLASH_ESCAPES'", generated)
+		jdbctest.WantRows(t, jdbctest.Rows(t, db, "SELECT HEX(one), HEX(many) FROM t ORDER BY id"), "615C62|655C2C66", "630A64|655C")
+		const columns = "SELECT column_type, column_comment FROM information_schema.columns " +
+			"WHERE table_schema = DATABASE() AND column_name <> 'id' AND table_name = '%s' ORDER BY ordinal_position"
+		jdbctest.WantRows(t, jdbctest.Rows(t, db, fmt.Sprintf(columns, "t")), jdbctest.Rows(t, db, fmt.Sprintf(columns, "s"))...)
+	})
+}
+
+func TestMySQLRunsTheSQLOfAJobInTheModeOfTheServer(t *testing.T) {
+	t.Parallel()
+	jdbctest.OnMySQL(t, func(t *testing.T, db string) {
+		jdbctest.Exec(t, db, "CREATE TABLE s (id int PRIMARY KEY)", "INSERT INTO s VALUES (1)", "CREATE TABLE t (id int, path text)")
+		const query = `query = """insert into t values (?, 'a\n')"""`
+		copied(t, db, "table_path = s", db+"&sessionVariables=sql_mode='NO_BACKSLASH_ESCAPES'", query+"\n table = t")
+		jdbctest.WantRows(t, jdbctest.Rows(t, db, "SELECT HEX(path) FROM t"), "615C6E")
+	})
+}
+
 func TestMySQLRunsSeveralStatementsOfCustomSQL(t *testing.T) {
 	t.Parallel()
 	jdbctest.OnMySQL(t, func(t *testing.T, db string) {
