@@ -69,6 +69,32 @@ func TestWithoutMirrorTruncatedRowsStay(t *testing.T) {
 	})
 }
 
+func TestAJobThatBecomesAMirrorIsOutOfSyncUntilAResync(t *testing.T) {
+	eachWay(t, "postgres", func(j *job) {
+		j.source.run(users + "INSERT INTO users VALUES (1, 'a')")
+		j.tables = "users"
+		j.options = "bulk-changes = ignore"
+		j.start()
+		j.equal("SELECT * FROM users")
+		j.source.run("TRUNCATE users; INSERT INTO users VALUES (2, 'b')")
+		j.has("SELECT id FROM users ORDER BY id", "1, 2")
+		id := jobID.FindString(j.log())
+		j.seikan("jobs", "stop", id, "--savepoint")
+		<-j.process.Ended
+
+		j.env = "mirror = true"
+		j.options = ""
+		j.start("--restore", id)
+		j.state("users", "out of sync")
+		j.source.run("INSERT INTO users VALUES (3, 'c')")
+		j.has("SELECT id FROM users ORDER BY id", "1, 2, 3")
+
+		j.seikan("jobs", "resync", "resync", "users", "--yes")
+		j.equal("SELECT * FROM users ORDER BY id")
+		j.state("users", "following")
+	})
+}
+
 func TestMirrorNeverDeletesFromASharedTarget(t *testing.T) {
 	t.Parallel()
 	j := newJob(t, "mysql", "postgres")

@@ -62,6 +62,7 @@ type Steps struct {
 	// With InCheckpoint, rows are marked for the whole table. Otherwise see RouteSteps.MarkLeft.
 	MarkOldRows     bool // rows of the old version stay, unless they are pruned
 	MarkForeignRows bool // the rows that a new target has stay
+	BecomesMirror   bool // the targets may have rows that the old version was meant to keep; they stay, unless they are pruned
 }
 
 // RouteSteps are the Steps for one target.
@@ -131,7 +132,10 @@ func reshapes(a Aspect) bool { return a != Filter && a != Cursor && a != Target 
 func (s *Steps) decideResync(run Run) {
 	approved := run.Approval != nil
 	failsOver := !approved && run.FollowsLog && slices.Equal(s.Aspects, []Aspect{Source})
+	keepsTarget := len(s.NewTargets) < len(s.Targets)
+	s.BecomesMirror = s.After.Mirror && !s.Before.Mirror && keepsTarget && run.canPrune(s.After)
 	if s.Kind == Unchanged || failsOver {
+		s.MarkOutOfSync = s.BecomesMirror
 		return
 	}
 	mayDelete := approved && (s.MirrorDeletes || s.requestsRows(run.Approval))

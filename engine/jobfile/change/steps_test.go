@@ -46,6 +46,7 @@ func (s Steps) inWords() string {
 	add(s.MarkOutOfSync, "unsynced")
 	add(s.MarkOldRows, "old")
 	add(s.MarkForeignRows, "foreign")
+	add(s.BecomesMirror, "mirrors")
 	for _, r := range s.Routes {
 		for _, d := range r.MarkLeft {
 			words = append(words, d.ID())
@@ -82,6 +83,11 @@ func TestP13StepsOfEachKindOfRun(t *testing.T) {
 		{"cannot prune", "a", "a filter", Run{Approval: deletes.Approval}, Last{}, byStore{"copy prune old", "copy rows:a", "copy rows:a"}},
 		{"one of two requested", "a, b", "a filter, b", deletes, Last{}, byStore{"copy old", "copy rows:a", "copy rows:a"}},
 		{"a mirror's filter", "a mirror", "a mirror filter", saved, Last{}, byStore{"copy prune old", "copy rows:a", "copy rows:a"}},
+		{"becomes a mirror", "a", "a mirror", saved, Last{}, byStore{"unsynced mirrors", "", ""}},
+		{"the same, with a mask", "a", "a mirror masks", saved, Last{},
+			byStore{"rekey:a copy mirrors", "rekey:a copy rows:a", "rekey:a copy rows:a"}},
+		{"the same, cannot prune", "a", "a mirror", Run{}, Last{}, byStore{}},
+		{"stops being a mirror", "a mirror", "a", saved, Last{}, byStore{}},
 		{"a removed filter", "a filter", "a", saved, Last{}, byStore{"copy old", "copy", "copy"}},
 		{"append-only", "a appends", "a appends filter", deletes, Last{}, byStore{"unsynced old", "unsynced", "copy"}},
 		{"a queue", "a queue", "a queue filter", saved, Last{}, byStore{"unsynced old", "unsynced", "copy rows:a"}},

@@ -45,7 +45,7 @@ type ReviewedTable struct {
 	Targets    []string `json:"targets"`
 	NewTargets []string `json:"new_targets,omitempty"`
 	// ReasonCode identifies Reason: continues, full_copy, returns, added, removed, changed or changed_full_copy, and with out_of_sync
-	// duplicates, would_duplicate, cursor_would_duplicate, cannot_reread, target_behind or began_earlier.
+	// duplicates, would_duplicate, cursor_would_duplicate, cannot_reread, target_behind, began_earlier or becomes_mirror.
 	ReasonCode string   `json:"reason_code"`
 	AppendOnly []string `json:"append_only,omitempty"` // the targets that would get rows twice
 	TableDetails
@@ -183,6 +183,8 @@ func (t TriedTable) reasonCode() string {
 	switch {
 	case t.Doubted:
 		return "began_earlier"
+	case t.BecomesMirror && len(t.Aspects) == 0:
+		return "becomes_mirror"
 	case t.Returns && t.Kind == change.OutOfSync:
 		return "target_behind"
 	case t.Returns:
@@ -208,6 +210,7 @@ func (t TriedTable) reasonCode() string {
 // reasonSentences have the sentence of each ReviewedTable.ReasonCode.
 var reasonSentences = map[string]string{
 	"began_earlier":          "The job began before release 0.3.0, so its targets get only new data.",
+	"becomes_mirror":         "The job becomes a mirror, but rows that the source lacks stay until you resync the table.",
 	"target_behind":          "A target lacks rows, but copying it again would duplicate the rows of another one.",
 	"returns":                "It continues where its targets left off, or is copied again if they are empty.",
 	"continues":              "It continues from its position.",

@@ -69,6 +69,8 @@ type TriedTable struct {
 	Doubted bool `json:"doubted,omitempty"` // see incremental.Continued
 	// FirstState indicates that the old version has left no position or cursor, so the new one begins with all rows.
 	FirstState bool `json:"first_state,omitempty"`
+	// BecomesMirror is change.Steps.BecomesMirror.
+	BecomesMirror bool `json:"becomes_mirror,omitempty"`
 
 	Details TableDetails `json:"details,omitzero"`
 }
@@ -313,6 +315,7 @@ func (o *Outcome) describe(steps []change.Steps, built *plan.Plan) error {
 		case s.MarkOutOfSync:
 			t.Kind = change.OutOfSync
 		}
+		t.BecomesMirror = s.BecomesMirror
 		t.FirstState = t.KeepsState && !s.Before.KeepsState
 		if len(s.Aspects) > 0 {
 			t.Details = detailsOf(built.Pipelines[s.Pipeline-1], s)

@@ -135,6 +135,8 @@ func (r *Revision) withFreshTargets(
 
 const unclearChange = "the job was restored with other transforms or sinks than those of its checkpoint"
 
+const becameMirror = "the job has become a mirror, and its target may still have rows that the source lacks"
+
 // requestFor returns the request that makes the source carry out the steps of a table, and whether there are any.
 func requestFor(s change.Steps) (state.TableRequest, bool) {
 	keepsTarget := slices.ContainsFunc(s.Routes, func(r change.RouteSteps) bool { return r.Continues })
@@ -155,8 +157,14 @@ func requestFor(s change.Steps) (state.TableRequest, bool) {
 		aspects = append(aspects, string(a))
 	}
 	out.Change.Reason = "the job has changed (" + strings.Join(aspects, ", ") + ")"
-	if s.MarkOldRows {
+	if s.Kind == change.Unchanged {
+		out.Change.Reason = becameMirror
+	}
+	switch {
+	case s.MarkOldRows:
 		out.Change.Leftover = out.Change.Reason + "; rows that it no longer writes keep their old values, also where it masks them"
+	case s.BecomesMirror:
+		out.Change.Leftover = cmp.Or(out.Change.Leftover, becameMirror)
 	}
 	return out, true
 }

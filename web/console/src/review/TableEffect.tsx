@@ -20,6 +20,7 @@ export function TableEffect({ table, streaming }: Props) {
     case 'continues':
     case 'full_copy':
     case 'returns':
+    case 'becomes_mirror':
       return t(table.reason_code)
     case 'began_earlier':
     case 'target_behind':

@@ -59,6 +59,7 @@ export default {
   continues: 'Resumes from the current position',
   full_copy: 'Copied in full by every run',
   returns: 'Continues where its targets left off, or is copied again if they are empty',
+  becomes_mirror: 'The job becomes a mirror, but rows that the source lacks stay until you resync the table',
   began_earlier: 'The job began before release 0.3.0, so its targets get only new data',
   target_behind: 'A target lacks rows, but copying it again would duplicate the rows of another one',
   addedStreaming: 'Copied, then follows changes',

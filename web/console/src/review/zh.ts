@@ -56,6 +56,7 @@ export default {
   continues: '从当前位点恢复',
   full_copy: '每次运行都全量同步',
   returns: '从目标端上次的位置继续；目标端为空时重新同步',
+  becomes_mirror: '作业将成为镜像，但源端没有的数据会保留到重新同步该表为止',
   began_earlier: '作业始于 0.3.0 之前的版本，因此目标端只会收到新数据',
   target_behind: '某个目标端缺少数据，但重新同步会使另一个目标端的数据重复',
   addedStreaming: '先全量同步，再增量同步',
