@@ -93,6 +93,8 @@ type SourceTraits struct {
 	HasCascades bool
 	// IgnoresBulkChanges indicates that the job has asked to keep the rows that the source removes in bulk, as by TRUNCATE.
 	IgnoresBulkChanges bool
+	// StartsAtEnd indicates that a run without a position skips the changes or messages that precede it.
+	StartsAtEnd bool
 	// Resyncs indicates that its enumerator is a ChangeEnumerator, and that its readers serve Task.Requests.
 	Resyncs   bool
 	NodeBound NodeAffinity

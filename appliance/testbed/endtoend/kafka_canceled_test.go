@@ -158,3 +158,25 @@ func TestTheGapOfACanceledJobIsReportedAfterTheNextCancel(t *testing.T) {
 		t.Error("the report no longer has the gap")
 	}
 }
+
+func TestANewRunThatStartsAfterTheLastMessageReportsTheGap(t *testing.T) {
+	t.Parallel()
+	j := newTopicJob(t, "new_run")
+	j.send(1)
+	j.start("earliest")
+	j.has("1")
+	j.awaitCheckpoint()
+	j.process.Kill()
+
+	j.send(2)
+	j.start("latest", "--restore", "last") // continues from the checkpoint
+	j.has("1 2")
+	j.cancel()
+	if j.reportsGap() {
+		t.Error("a resumed run reports a gap")
+	}
+
+	j.send(3)
+	j.start("latest", "--restore", "last")
+	wait.Arrived(t, "the report has the gap", j.reportsGap)
+}

@@ -99,6 +99,37 @@ func TestAJobThatStartsAtTheEndOfTheLogReportsTheGapAfterACancel(t *testing.T) {
 	})
 }
 
+func TestANewRunThatStartsAtTheEndOfTheLogReportsTheGap(t *testing.T) {
+	eachWay(t, "mysql", func(j *job) {
+		j.source.run(users)
+		j.tables = "users"
+		j.options = "startup.mode = latest"
+		j.start("--restore", "last")
+		j.state("users", "following")
+		j.source.run("INSERT INTO users VALUES (1, 'a')")
+		j.equal("SELECT * FROM users")
+		j.seikan("jobs", "stop", "resync")
+		<-j.process.Ended
+		if strings.Contains(j.log(), "input_skipped") {
+			j.t.Errorf("the first run reports a gap:\n%s", j.log())
+		}
+
+		j.source.run("INSERT INTO users VALUES (2, 'b')")
+		j.start("--restore", "last")
+		j.logs("input_skipped", "starts at the end")
+
+		j.state("users", "following")
+		j.seikan("jobs", "resync", "resync", "users", "--yes")
+		j.equal("SELECT * FROM users ORDER BY id")
+		j.await("the report", func() string {
+			if out := j.seikan("jobs", "report", "resync"); strings.Contains(out, "input_skipped") {
+				return "it still has the gap:\n" + out
+			}
+			return ""
+		})
+	})
+}
+
 func TestAJobThatStartsAtItsSlotMissesNothingAfterACancel(t *testing.T) {
 	t.Parallel()
 	j := newJob(t, "postgres", "mysql")

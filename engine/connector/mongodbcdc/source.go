@@ -91,6 +91,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (_ plug
 	}
 	switch opts.String("startup.mode") {
 	case latest:
+		config.StartIsEnd = true
 		config.Start = func(_ context.Context, prepared cdc.Offset) (cdc.Offset, error) { return prepared, nil }
 	case timestamp:
 		if !opts.Given("startup.timestamp") {

@@ -138,6 +138,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	}
 	mode := opts.String("startup.mode")
 	config.StartIsFixed = mode == specific || mode == timestamp // the earliest position moves when the log is purged
+	config.StartIsEnd = mode == latest
 	if start := db.startOffset(opts); start != nil {
 		config.Start = func(ctx context.Context, _ cdc.Offset) (cdc.Offset, error) { return start(ctx) }
 	}

@@ -159,6 +159,7 @@ func newConfig(ctx context.Context, job plugin.Job, opts *option.Values) (*cdc.C
 		config.StartIsConfirmed = true
 		config.Start = func(_ context.Context, prepared cdc.Offset) (cdc.Offset, error) { return prepared, nil }
 	case latest:
+		config.StartIsEnd = true
 		config.Start = func(ctx context.Context, _ cdc.Offset) (cdc.Offset, error) { return db.End(ctx) }
 	}
 	return &config, nil

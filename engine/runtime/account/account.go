@@ -184,7 +184,7 @@ func (a *Account) SaveIn(m *checkpoint.Manifest) {
 }
 
 // forgetResynced forgets the changed values of each table whose resync has begun, because the resync overwrites them
-// and counts them again.
+// and counts them again. The resync also fills a gap, see FindGap.
 func (a *Account) forgetResynced(p *plan.Pipeline, tables []plugin.TableStatus) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -203,9 +203,12 @@ func (a *Account) forgetResynced(p *plan.Pipeline, tables []plugin.TableStatus) 
 			names[name] = names[name] || len(p.Origins(sink.Inputs, name)) == 1
 		}
 	}
-	if len(names) > 0 {
-		a.found.Delete(func(d report.Difference) bool { return names[d.Table] && countsValues(d) })
+	if len(names) == 0 {
+		return
 	}
+	isFilledGap := func(d report.Difference) bool { return names[d.Table] && d.Cause == gapAfterRun }
+	a.found.Delete(func(d report.Difference) bool { return isFilledGap(d) || (names[d.Table] && countsValues(d)) })
+	a.Unenforced.Delete(isFilledGap)
 }
 
 func countsValues(d report.Difference) bool {

@@ -114,6 +114,12 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	startsAnew := restored.State == nil && !restored.Done && deletedCheckpoint == 0 // after a cancel, the source reports the gap
+	if startsAnew {
+		if err := pc.account.FindGap(ctx, pc.cfg.jobs); err != nil {
+			return err
+		}
+	}
 	if err := pc.cfg.Revision.Begin(ctx, pc, pc.account, restored); err != nil {
 		return pc.located(inVertex(p.Source.Action, err), 0)
 	}

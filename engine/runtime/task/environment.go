@@ -63,6 +63,7 @@ type CoordinatorConfig struct {
 	// Revision is how the job has changed since its targets were written; nil: it has not.
 	Revision *revision.Revision
 
+	jobs          *state.Jobs             // has the other runs of the job; may be nil
 	history       *state.Jobs             // nil unless the attempt follows another
 	uncertainRows map[string]int64        // see account.Rewind
 	provisional   *checkpoint.Provisional // see withProgress
@@ -120,6 +121,7 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 		Completed: func(ctx context.Context, newest int64) { retention.Prune(ctx, t.JobID, t.Pipeline, newest) },
 	}
 	cfg.earlier = &rejected.Earlier{Jobs: e.Jobs, Blobs: e.Blobs, JobID: t.JobID}
+	cfg.jobs = e.Jobs
 	cfg.Task.Notes = e.Jobs.Notes(t.JobID)
 	cfg.Claim = e.Jobs.Notes(t.JobID).Claim
 	cfg.Task.Prepared = preparedBefore(e.Jobs, cfg.Pipeline, t)

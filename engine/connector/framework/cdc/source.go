@@ -21,6 +21,8 @@ type Config struct {
 	Start func(ctx context.Context, prepared Offset) (Offset, error)
 	// StartIsFixed indicates that Start fails rather than pass changes that the job has not read, even if it is called again later.
 	StartIsFixed bool
+	// StartIsEnd indicates that Start returns the end of the log.
+	StartIsEnd bool
 	// StartIsConfirmed indicates that Start returns the offset that the job has last confirmed, and that the log before it is gone.
 	StartIsConfirmed bool
 	// CancelDropsLog indicates that Release makes the server discard the log that the job has not read.
@@ -68,6 +70,7 @@ type source struct {
 	capture         Capture
 	start           func(ctx context.Context, prepared Offset) (Offset, error)
 	startIsFixed    bool
+	startIsEnd      bool
 	startsConfirmed bool
 	cancelDropsLog  bool
 	handed          json.RawMessage
@@ -108,6 +111,7 @@ func NewSource(c Config) plugin.Source {
 		capture:         c.Capture,
 		start:           c.Start,
 		startIsFixed:    c.StartIsFixed,
+		startIsEnd:      c.StartIsEnd,
 		startsConfirmed: c.StartIsConfirmed,
 		cancelDropsLog:  c.CancelDropsLog,
 		handed:          c.Handed,
@@ -183,6 +187,7 @@ func (s *source) Traits() plugin.SourceTraits {
 		Varies:      true,
 		FindsTables: s.pattern != nil,
 		Evolves:     s.evolves(),
+		StartsAtEnd: s.startIsEnd && s.handed == nil,
 		Resyncs:     true,
 
 		IgnoresBulkChanges: s.ignoresBulk,

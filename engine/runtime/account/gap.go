@@ -1,0 +1,71 @@
+package account
+
+import (
+	"context"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/report"
+)
+
+// gapAfterRun is the cause of the difference that FindGap reports.
+const gapAfterRun = "the run starts at the end of its source, so it skips the changes and messages since an earlier run of the job ended"
+
+// searchedRuns is how far back FindGap looks for a run that has read anything.
+const searchedRuns = 20
+
+// FindGap reports the tables of a streaming job that starts at the end of its source although an earlier run has followed
+// that source. It is for an attempt without a position. jobs may be nil.
+func (a *Account) FindGap(ctx context.Context, jobs *state.Jobs) error {
+	source := a.cfg.Pipeline.Source
+	if jobs == nil || !a.cfg.Plan.Env.Streaming || !source.Source.Traits().StartsAtEnd {
+		return nil
+	}
+	earlier, err := lastStream(ctx, jobs, a.coordinator.Task("").JobID)
+	if err != nil || earlier == "" {
+		return err
+	}
+	differences := &a.found
+	if a.cfg.Plan.Env.Strict { // the job has asked to start at the end, and could otherwise never run again
+		differences = &a.Unenforced
+	}
+	remedy := "copy the missing messages in a batch job; to avoid a gap, stop the job with a savepoint and restore it"
+	if source.Source.Traits().Resyncs {
+		remedy = "resync the table; to avoid a gap, stop the job with a savepoint and restore it"
+	}
+	for _, table := range source.Tables {
+		differences.Report(a.cfg.Log, report.Difference{Code: report.InputSkipped, Table: table.Table(),
+			Cause: gapAfterRun, Remedy: remedy, Example: "job " + earlier})
+	}
+	return nil
+}
+
+// lastStream returns the ID of the last other run of a job that was streaming, had a position and has ended, or "".
+func lastStream(ctx context.Context, jobs *state.Jobs, jobID string) (string, error) {
+	own, err := jobs.Job(ctx, jobID)
+	if err != nil {
+		return "", err
+	}
+	name, file, err := jobs.Identity(ctx, own)
+	if err != nil || name+file == "" {
+		return "", err
+	}
+	runs, err := jobs.SameJob(ctx, name, file, searchedRuns)
+	if err != nil {
+		return "", err
+	}
+	for _, run := range runs {
+		if run.ID == jobID || run.Mode != own.Mode || !run.Status.Ended() {
+			continue
+		}
+		pipelines, err := jobs.Pipelines(ctx, run.ID)
+		if err != nil {
+			return "", err
+		}
+		for _, p := range pipelines {
+			if p.LastCheckpoint > 0 {
+				return run.ID, nil
+			}
+		}
+	}
+	return "", nil
+}
