@@ -134,7 +134,8 @@ export default {
   runsDeleteData: 'Each new run deletes existing data',
   fallsBack: 'If version {{version}} fails to start, version {{previous}} resumes.',
   staysStopped: 'If version {{version}} fails to start, the job stays stopped: the previous version may write data that this one withholds.',
-  startOverEffect: 'The position is lost and everything is read again. Rows deleted in the source meanwhile stay in the target, and rows without a key are duplicated.',
+  startOverEffect:
+    'The position is lost and everything is read again. Rows deleted in the source meanwhile stay in the target, and rows without a key are duplicated.',
   startOverTitle: 'Start {{job}} over?',
   keepPosition: 'Keep position',
   apply: 'Apply the change',
@@ -213,7 +214,8 @@ export default {
   erases: 'The target replaces whole rows, so each row that is written again loses its value in a dropped column.',
   erasesOf: 'Rows of {{table}} that are written again lose their values in the dropped columns.',
   blocked: 'Its rows can’t be written with the old columns.',
-  exposes: 'The table’s masks don’t cover new columns, so their values are copied as they are. To mask one, pause the job, apply the change, add the mask in Edit job, and resume.',
+  exposes:
+    'The table’s masks don’t cover new columns, so their values are copied as they are. To mask one, pause the job, apply the change, add the mask in Edit job, and resume.',
   leavesGaps: 'The target is append-only, so existing rows won’t get the new values.',
   missesDeletes: 'Rows that the source has deleted since the table stopped stay in the target.',
   revive: 'Apply the change of {{table}} after all',
@@ -297,5 +299,4 @@ export default {
   deletedFreed: '{{job}} deleted. {{size}} of log released on {{server}}.',
   deletedPending: '{{job}} deleted. Seikan retries what it couldn’t release.',
   deletedSlotKept: '{{job}} deleted. Its replication slot retains log until you run this on {{server}}: {{statement}}',
-
 } as const

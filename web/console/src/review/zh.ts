@@ -279,5 +279,4 @@ export default {
   deletedFreed: '已删除 {{job}}，在 {{server}} 上释放了 {{size}} 日志。',
   deletedPending: '已删除 {{job}}。未能释放的资源将自动重试。',
   deletedSlotKept: '已删除 {{job}}。其复制槽会持续保留日志，直到你在 {{server}} 上执行：{{statement}}',
-
 } satisfies Chinese<typeof en>
