@@ -290,7 +290,8 @@ func (f *followRun) reportCopied(ctx context.Context, t *terminal, jobs *state.J
 			const note = "note: %s cannot be followed, and will be copied at the cutover; see seikan jobs show %s\n"
 			fmt.Fprintf(t.err, note, counted(n, "table"), f.job)
 		}
-		fmt.Fprintf(t.err, "Following the changes of %s. Press Ctrl-C to stop, or to cut over.\n", counted(counts[state.TableFollowing], "table"))
+		followed := counts[state.TableFollowing] + counts[state.TableOutOfSync]
+		fmt.Fprintf(t.err, "Following the changes of %s. Press Ctrl-C to stop, or to cut over.\n", counted(followed, "table"))
 		return
 	}
 }
