@@ -95,6 +95,28 @@ func TestAJobThatBecomesAMirrorIsOutOfSyncUntilAResync(t *testing.T) {
 	})
 }
 
+func TestAStrictJobCanResyncTheTableForWhichItFailed(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "mysql", "postgres")
+	j.source.run(users + "INSERT INTO users VALUES (1, 'a')")
+	j.target.run(users + "INSERT INTO users VALUES (9, 'kept')")
+	j.tables = "users"
+	j.start()
+	j.has("SELECT id FROM users ORDER BY id", "1, 9")
+	j.state("users", "following")
+
+	j.env = "mirror = true, strict = true"
+	j.restart()
+	j.logs("the job is strict", "out_of_sync")
+	<-j.process.Ended
+
+	j.seikan("jobs", "resync", "resync", "users", "--yes")
+	j.start("--restore", "last")
+	j.source.run("INSERT INTO users VALUES (2, 'b')")
+	j.equal("SELECT * FROM users ORDER BY id")
+	j.state("users", "following")
+}
+
 func TestMirrorNeverDeletesFromASharedTarget(t *testing.T) {
 	t.Parallel()
 	j := newJob(t, "mysql", "postgres")

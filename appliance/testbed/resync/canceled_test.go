@@ -3,8 +3,11 @@
 package resync
 
 import (
+	"fmt"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed"
 )
 
 // cancelAndRestore cancels the job, changes the source, and restores the job, which then has no checkpoint.
@@ -15,6 +18,18 @@ func (j *job) cancelAndRestore(changes string) {
 	<-j.process.Ended
 	j.source.run(changes)
 	j.start("--restore", id)
+}
+
+// reportsGap waits until the report of the job has input_skipped, or until it does not.
+func (j *job) reportsGap(want bool) {
+	j.t.Helper()
+	j.await("the report", func() string {
+		out, err := testbed.Command(j.t, j.dir, "jobs", "report", "resync").CombinedOutput()
+		if err != nil || strings.Contains(string(out), "input_skipped") != want {
+			return fmt.Sprintf("want a gap: %v, got %v\n%s", want, err, out)
+		}
+		return ""
+	})
 }
 
 const missedChanges = "UPDATE users SET mail = 'new' WHERE id = 1; DELETE FROM users WHERE id = 2"
@@ -102,7 +117,9 @@ func TestAJobThatStartsAtTheEndOfTheLogReportsTheGapAfterACancel(t *testing.T) {
 func TestANewRunThatStartsAtTheEndOfTheLogReportsTheGap(t *testing.T) {
 	eachWay(t, "mysql", func(j *job) {
 		j.source.run(users)
+		j.target.run(users) // a created table would have another difference
 		j.tables = "users"
+		j.env = "strict = true"
 		j.options = "startup.mode = latest"
 		j.start("--restore", "last")
 		j.state("users", "following")
@@ -117,16 +134,16 @@ func TestANewRunThatStartsAtTheEndOfTheLogReportsTheGap(t *testing.T) {
 		j.source.run("INSERT INTO users VALUES (2, 'b')")
 		j.start("--restore", "last")
 		j.logs("input_skipped", "starts at the end")
-
 		j.state("users", "following")
+
+		j.restart()
+		j.source.run("INSERT INTO users VALUES (3, 'c')")
+		j.has("SELECT id FROM users ORDER BY id", "1, 3")
+		j.reportsGap(true)
+
 		j.seikan("jobs", "resync", "resync", "users", "--yes")
 		j.equal("SELECT * FROM users ORDER BY id")
-		j.await("the report", func() string {
-			if out := j.seikan("jobs", "report", "resync"); strings.Contains(out, "input_skipped") {
-				return "it still has the gap:\n" + out
-			}
-			return ""
-		})
+		j.reportsGap(false)
 	})
 }
 

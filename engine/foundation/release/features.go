@@ -41,6 +41,8 @@ const (
 	ExclusiveCopies Feature = "0.5.0"
 	// VoteHandovers gives the vote of a node that is drained or stops to a spare.
 	VoteHandovers Feature = "0.5.0"
+	// ReportedGaps reports what a new run skips by starting at the end. An older node would fail a strict job for that.
+	ReportedGaps Feature = "0.5.0"
 )
 
 // The features of 0.4.0.

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"seikan/db/state"
 	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
@@ -54,6 +55,7 @@ type Config struct {
 	Clustered bool                 // other pipelines may run on other nodes
 	Log       *slog.Logger
 	Leftovers Leftovers
+	Jobs      *state.Jobs // may be nil
 	// StoreReport stores the pipeline's report; nil: nobody does.
 	StoreReport func(context.Context, report.Report) error
 	// SaveModeDifferences returns those that the pipeline's save modes have found. It may be nil.
@@ -203,12 +205,9 @@ func (a *Account) forgetResynced(p *plan.Pipeline, tables []plugin.TableStatus) 
 			names[name] = names[name] || len(p.Origins(sink.Inputs, name)) == 1
 		}
 	}
-	if len(names) == 0 {
-		return
+	if len(names) > 0 {
+		a.found.Delete(func(d report.Difference) bool { return names[d.Table] && (countsValues(d) || isGap(d)) })
 	}
-	isFilledGap := func(d report.Difference) bool { return names[d.Table] && d.Cause == gapAfterRun }
-	a.found.Delete(func(d report.Difference) bool { return isFilledGap(d) || (names[d.Table] && countsValues(d)) })
-	a.Unenforced.Delete(isFilledGap)
 }
 
 func countsValues(d report.Difference) bool {

@@ -59,8 +59,8 @@ func (a *Account) keepGapsOfCanceled(ctx context.Context, jobs *state.Jobs, runs
 			return err
 		}
 		for _, d := range earlier.Differences {
-			isGap := d.Code == report.InputSkipped || d.Code == report.ReadIncomplete
-			if isGap && tables[d.Table] && !a.Planned.Has(d) {
+			lacksInput := d.Code == report.InputSkipped || d.Code == report.ReadIncomplete
+			if lacksInput && tables[d.Table] && !a.Planned.Has(d) {
 				d.Count = 0 // this run may count the same input again
 				a.found.Add(d)
 			}

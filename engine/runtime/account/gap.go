@@ -4,36 +4,36 @@ import (
 	"context"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 )
 
 // gapAfterRun is the cause of the difference that FindGap reports.
 const gapAfterRun = "the run starts at the end of its source, so it skips the changes and messages since an earlier run of the job ended"
 
+func isGap(d report.Difference) bool { return d.Cause == gapAfterRun }
+
 // searchedRuns is how far back FindGap looks for a run that has read anything.
 const searchedRuns = 20
 
 // FindGap reports the tables of a streaming job that starts at the end of its source although an earlier run has followed
-// that source. It is for an attempt without a position. jobs may be nil.
-func (a *Account) FindGap(ctx context.Context, jobs *state.Jobs) error {
+// that source. It is for an attempt without a position.
+func (a *Account) FindGap(ctx context.Context) error {
 	source := a.cfg.Pipeline.Source
-	if jobs == nil || !a.cfg.Plan.Env.Streaming || !source.Source.Traits().StartsAtEnd {
+	startsAtEnd := a.cfg.Plan.Env.Streaming && source.Source.Traits().StartsAtEnd
+	if !startsAtEnd || a.cfg.Jobs == nil || !a.cfg.Plan.Has(release.ReportedGaps) {
 		return nil
 	}
-	earlier, err := lastStream(ctx, jobs, a.coordinator.Task("").JobID)
+	earlier, err := lastStream(ctx, a.cfg.Jobs, a.coordinator.Task("").JobID)
 	if err != nil || earlier == "" {
 		return err
-	}
-	differences := &a.found
-	if a.cfg.Plan.Env.Strict { // the job has asked to start at the end, and could otherwise never run again
-		differences = &a.Unenforced
 	}
 	remedy := "copy the missing messages in a batch job; to avoid a gap, stop the job with a savepoint and restore it"
 	if source.Source.Traits().Resyncs {
 		remedy = "resync the table; to avoid a gap, stop the job with a savepoint and restore it"
 	}
 	for _, table := range source.Tables {
-		differences.Report(a.cfg.Log, report.Difference{Code: report.InputSkipped, Table: table.Table(),
+		a.found.Report(a.cfg.Log, report.Difference{Code: report.InputSkipped, Table: table.Table(),
 			Cause: gapAfterRun, Remedy: remedy, Example: "job " + earlier})
 	}
 	return nil

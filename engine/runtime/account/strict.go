@@ -2,7 +2,10 @@ package account
 
 import (
 	"context"
+	"fmt"
+	"slices"
 
+	"seikan/db/state"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -43,10 +46,35 @@ func (a *Account) CheckStrict(ctx context.Context) error {
 	if !a.cfg.Plan.Env.Strict {
 		return nil
 	}
-	return CheckStrict(a.cfg.Plan.Env, a.Enforced(ctx))
+	differences, err := a.withoutAwaitedResyncs(ctx, a.Enforced(ctx))
+	if err != nil {
+		return err
+	}
+	return CheckStrict(a.cfg.Plan.Env, differences)
+}
+
+// withoutAwaitedResyncs removes the tables that are out of sync but whose resync is requested. The job must run to carry that out.
+func (a *Account) withoutAwaitedResyncs(ctx context.Context, differences []report.Difference) ([]report.Difference, error) {
+	if len(differences) == 0 || a.cfg.Jobs == nil || a.drained.Load() {
+		return differences, nil
+	}
+	requests, err := a.cfg.Jobs.TableRequests(ctx, a.coordinator.Task("").JobID, int64(a.cfg.Pipeline.ID))
+	if err != nil {
+		return nil, fmt.Errorf("read the requests for the tables: %w", err)
+	}
+	awaited := map[string]bool{}
+	for _, r := range requests {
+		fromUser := r.Change == state.RequestChange{} && r.Decision == ""
+		if r.Failure == "" && (fromUser || r.Change.Copy) {
+			awaited[r.Table] = true
+		}
+	}
+	return slices.DeleteFunc(differences, func(d report.Difference) bool { return d.Code == report.OutOfSync && awaited[d.Table] }), nil
 }
 
 // Enforced returns the differences that fail a strict job or cutover. The account forgets those whose remedy the sinks confirm.
 func (a *Account) Enforced(ctx context.Context) []report.Difference {
-	return a.withoutRemedied(ctx, a.withoutPendingRepeats(a.differences(a.Counters())))
+	// A job with a gap has asked to start at the end, and could otherwise never run again.
+	differences := slices.DeleteFunc(a.differences(a.Counters()), isGap)
+	return a.withoutRemedied(ctx, a.withoutPendingRepeats(differences))
 }

@@ -78,6 +78,7 @@ func NewPipelineCoordinator(cfg CoordinatorConfig) *PipelineCoordinator {
 		Clustered:           cfg.Owner != nil,
 		Log:                 cfg.Log,
 		Leftovers:           cfg.Revision,
+		Jobs:                cfg.jobs,
 		StoreReport:         cfg.StoreReport,
 		SaveModeDifferences: cfg.SaveModeDifferences,
 		Claim:               cfg.Claim,
@@ -116,7 +117,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	}
 	startsAnew := restored.State == nil && !restored.Done && deletedCheckpoint == 0 // after a cancel, the source reports the gap
 	if startsAnew {
-		if err := pc.account.FindGap(ctx, pc.cfg.jobs); err != nil {
+		if err := pc.account.FindGap(ctx); err != nil {
 			return err
 		}
 	}

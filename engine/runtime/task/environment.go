@@ -63,7 +63,7 @@ type CoordinatorConfig struct {
 	// Revision is how the job has changed since its targets were written; nil: it has not.
 	Revision *revision.Revision
 
-	jobs          *state.Jobs             // has the other runs of the job; may be nil
+	jobs          *state.Jobs             // may be nil
 	history       *state.Jobs             // nil unless the attempt follows another
 	uncertainRows map[string]int64        // see account.Rewind
 	provisional   *checkpoint.Provisional // see withProgress
