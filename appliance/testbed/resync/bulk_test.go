@@ -110,6 +110,11 @@ func TestAStrictJobCanResyncTheTableForWhichItFailed(t *testing.T) {
 	j.logs("the job is strict", "out_of_sync")
 	<-j.process.Ended
 
+	j.seikan("jobs", "resync", "resync", "users", "--keep-rows")
+	j.start("--restore", "last")
+	<-j.process.Ended
+	j.has("SELECT id FROM users ORDER BY id", "1, 9")
+
 	j.seikan("jobs", "resync", "resync", "users", "--yes")
 	j.start("--restore", "last")
 	j.source.run("INSERT INTO users VALUES (2, 'b')")

@@ -53,7 +53,7 @@ func (a *Account) CheckStrict(ctx context.Context) error {
 	return CheckStrict(a.cfg.Plan.Env, differences)
 }
 
-// withoutAwaitedResyncs removes the tables that are out of sync but whose resync is requested. The job must run to carry that out.
+// withoutAwaitedResyncs removes the differences that a requested resync repairs, because the job must run to carry it out.
 func (a *Account) withoutAwaitedResyncs(ctx context.Context, differences []report.Difference) ([]report.Difference, error) {
 	if len(differences) == 0 || a.cfg.Jobs == nil || a.drained.Load() {
 		return differences, nil
@@ -62,14 +62,17 @@ func (a *Account) withoutAwaitedResyncs(ctx context.Context, differences []repor
 	if err != nil {
 		return nil, fmt.Errorf("read the requests for the tables: %w", err)
 	}
-	awaited := map[string]bool{}
+	awaited, prunes := map[string]bool{}, map[string]bool{}
 	for _, r := range requests {
 		fromUser := r.Change == state.RequestChange{} && r.Decision == ""
 		if r.Failure == "" && (fromUser || r.Change.Copy) {
 			awaited[r.Table] = true
+			prunes[r.Table] = r.Prune
 		}
 	}
-	return slices.DeleteFunc(differences, func(d report.Difference) bool { return d.Code == report.OutOfSync && awaited[d.Table] }), nil
+	return slices.DeleteFunc(differences, func(d report.Difference) bool {
+		return (d.Code == report.OutOfSync && awaited[d.Table]) || (d.Code == report.RowsExtra && prunes[d.Table])
+	}), nil
 }
 
 // Enforced returns the differences that fail a strict job or cutover. The account forgets those whose remedy the sinks confirm.
