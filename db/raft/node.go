@@ -276,7 +276,7 @@ func (n *Node) Close() error {
 		n.rememberFirstMembers()
 		err := n.svc.Close()
 		n.raftGate.Load().closeIncoming()
-		err = errors.Join(err, n.clusterGate.Load().Close(), closeInTime(n.st().Close, time.After(closeWithin)), n.raftGate.Load().Close())
+		err = errors.Join(err, n.clusterGate.Load().Close(), closeInTime(n.st(), time.After(closeWithin)), n.raftGate.Load().Close())
 		err = errors.Join(err, n.cfg.Raft.Close(), n.cfg.Cluster.Close())
 		n.swapping.Unlock()
 		n.wg.Wait()
