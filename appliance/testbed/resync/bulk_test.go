@@ -61,7 +61,7 @@ func TestWithoutMirrorTruncatedRowsStay(t *testing.T) {
 			j.source.run(fmt.Sprintf("TRUNCATE users; INSERT INTO users VALUES (1%d, 'x%[1]d')", i))
 			j.has("SELECT count(*) FROM users", fmt.Sprint(3+i))
 		}
-		j.seikan("jobs", "savepoint", jobID.FindString(j.log()))
+		j.seikan("jobs", "savepoint", j.id())
 		<-j.process.Ended
 		if n := strings.Count(j.log(), "the table is out of sync"); n != 2 { // after the TRUNCATE and --keep-rows
 			j.t.Errorf("%d warnings, want only those of the first TRUNCATE and of --keep-rows", n)
@@ -78,7 +78,7 @@ func TestAJobThatBecomesAMirrorIsOutOfSyncUntilAResync(t *testing.T) {
 		j.equal("SELECT * FROM users")
 		j.source.run("TRUNCATE users; INSERT INTO users VALUES (2, 'b')")
 		j.has("SELECT id FROM users ORDER BY id", "1, 2")
-		id := jobID.FindString(j.log())
+		id := j.id()
 		j.seikan("jobs", "stop", id, "--savepoint")
 		<-j.process.Ended
 
@@ -164,11 +164,11 @@ func TestAFailedTableStopsAloneUntilAResync(t *testing.T) {
 		j.source.run("DELETE FROM sums WHERE id = 2; ALTER TABLE sums ADD note varchar(9) DEFAULT 'new'; INSERT INTO sums VALUES (3, 3, 'x'); INSERT INTO users VALUES (4, 'd')")
 		j.equal("SELECT * FROM users ORDER BY id")
 
-		j.seikan("jobs", "savepoint", jobID.FindString(j.log()))
+		j.seikan("jobs", "savepoint", j.id())
 		<-j.process.Ended
 		j.source.run("UPDATE sums SET n = n + 1; ALTER TABLE sums ADD late int") // the log has rows with older columns than the resync finds
 		j.target.run("ALTER TABLE sums DROP CONSTRAINT small")
-		j.seikan("jobs", "resync", jobID.FindString(j.log()), "sums", "--yes")
+		j.seikan("jobs", "resync", j.id(), "sums", "--yes")
 		j.restart()
 		j.state("sums", "following")
 		j.source.run("INSERT INTO sums VALUES (4, 4, 'y', 5)")
@@ -266,7 +266,7 @@ func TestACanceledJobReportsTheResyncThatItInterrupts(t *testing.T) {
 	j.env = "mirror = true"
 	j.start()
 	j.state("t", "following")
-	id := jobID.FindString(j.log())
+	id := j.id()
 	j.seikan("jobs", "savepoint", id)
 	<-j.process.Ended
 

@@ -13,7 +13,7 @@ import (
 // cancelAndRestore cancels the job, changes the source, and restores the job, which then has no checkpoint.
 func (j *job) cancelAndRestore(changes string) {
 	j.t.Helper()
-	id := jobID.FindString(j.log())
+	id := j.id()
 	j.seikan("jobs", "stop", id)
 	<-j.process.Ended
 	j.source.run(changes)

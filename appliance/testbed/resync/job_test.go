@@ -245,8 +245,7 @@ func (j *job) hasNoKeyTables() {
 func (j *job) state(table, want string) (line string) {
 	j.t.Helper()
 	j.await("the state of table "+table, func() string {
-		id := jobID.FindString(j.log())
-		out, _ := testbed.Command(j.t, j.dir, "jobs", "show", id).CombinedOutput() // the job may not exist yet
+		out, _ := testbed.Command(j.t, j.dir, "jobs", "show", j.id()).CombinedOutput() // the job may not exist yet
 		_, line, _ = strings.Cut(string(out), "table "+j.table(table)+": ")
 		line, _, _ = strings.Cut(line, "\n")
 		if !strings.HasPrefix(line, want) {
@@ -257,4 +256,13 @@ func (j *job) state(table, want string) (line string) {
 	return line
 }
 
-var jobID = regexp.MustCompile(`\d{15,}`)
+var submittedID = regexp.MustCompile(`Submit job finished, job id: (\d+)`)
+
+// id returns the ID of the newest run in the log, or "" before the first.
+func (j *job) id() string {
+	runs := submittedID.FindAllStringSubmatch(j.log(), -1)
+	if len(runs) == 0 {
+		return ""
+	}
+	return runs[len(runs)-1][1]
+}

@@ -56,7 +56,7 @@ func TestTheManualOfMySQL(t *testing.T) {
 				j.seikan(repair...)
 				j.equal(rows)
 			}
-			j.seikan("jobs", "savepoint", jobID.FindString(j.log()))
+			j.seikan("jobs", "savepoint", j.id())
 			<-j.process.Ended
 			j.restart()
 			for i, m := range regexp.MustCompile("`((?:ALTER|TRUNCATE|DROP) [^`]+)`").FindAllStringSubmatch(string(page), -1) {

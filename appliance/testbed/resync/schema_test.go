@@ -83,7 +83,7 @@ func TestColumnsThatTheTargetMissedAreCopied(t *testing.T) {
 	if line := j.state("users", "out of sync"); !strings.Contains(line, "level is new") {
 		t.Error(line)
 	}
-	j.seikan("jobs", "savepoint", jobID.FindString(j.log()))
+	j.seikan("jobs", "savepoint", j.id())
 	<-j.process.Ended
 	j.options = "schema-changes.enabled = true"
 	j.restart()
