@@ -29,6 +29,23 @@ type FailureHistory struct {
 	Rebalanced               bool // Failure.Rebalanced of the last one
 }
 
+// Cause says why a job has failed, and where. It is set where the error arises, and is the same in planning, in a refused start and
+// in a task. It never holds a row's value or a secret. It is comparable, so that failures can be grouped by it.
+type Cause struct {
+	Code       string `json:"code"`                 // stable and documented, such as login_rejected
+	Side       string `json:"side,omitempty"`       // source, transform or sink; empty for the engine
+	Connection string `json:"connection,omitempty"` // the name of the saved connection, if the side has one
+	Table      string `json:"table,omitempty"`
+}
+
+// OrUnknown returns the cause, or the code "unknown" for a failure that an older release has recorded without one.
+func (c Cause) OrUnknown() Cause {
+	if c.Code == "" {
+		return Cause{Code: "unknown"}
+	}
+	return c
+}
+
 // Failure has the details of an error for programs. Fields that are unknown are left out. It is stored as JSON in Event.Detail of
 // the kinds FAILURE, OFFLINE and MOVED, after two more fields:
 //
@@ -54,6 +71,7 @@ type Failure struct {
 	RefusedBy string `json:"refused_by,omitempty"`
 	// Summary says what kind of error it is. Alerts show it, so it never quotes an error or a row.
 	Summary string `json:"summary,omitempty"`
+	Cause   Cause  `json:"cause,omitzero"`    // zero in the failures of older releases
 	Option  string `json:"option,omitempty"`  // of the job file, if the error is about one
 	Crashed string `json:"crashed,omitempty"` // the process of Node that the job has crashed
 	// Rebalanced indicates that the attempt was ended to balance the nodes, or has failed right after such a move.
