@@ -137,6 +137,11 @@ func (j *Jobs) DropBatch(ctx context.Context, b Batch) error {
 			return nil, fmt.Errorf("%w: batch %s has %d rows, not %d", ErrConflict, b.ID, now.Rows, b.Rows)
 		}
 		out := append(db.Guard("(SELECT count(*) FROM "+table+" WHERE batch = ?) = ?", b.ID, b.Rows), dropReports(b)...)
+		outcomes, err := j.keepOutcomesOf(ctx, b)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, outcomes...)
 		return append(out, db.S("DELETE FROM "+table+" WHERE batch = ?", b.ID)), nil
 	})
 }

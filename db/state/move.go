@@ -103,8 +103,12 @@ func (j *Jobs) moving(id string, m Move) jobChange {
 			}
 			statements = append(statements, end...)
 		}
+		outcome, err := j.keepOutcomeOf(ctx, *job)
+		if err != nil {
+			return nil, err
+		}
 		parts, err := j.keepErrorParts(ctx, *job, m)
-		return append(statements, parts...), err
+		return slices.Concat(statements, outcome, parts), err
 	}
 }
 

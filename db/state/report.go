@@ -143,9 +143,6 @@ type UnsyncedBatch struct {
 // UnsyncedBatches returns the saved batch jobs whose last delivery has reported a table as out of sync. Runs that have failed or
 // have ignored the cursors say nothing about that.
 func (j *Jobs) UnsyncedBatches(ctx context.Context) ([]UnsyncedBatch, error) {
-	const query = `SELECT job.name, job.id, job.finish_ms FROM schedule s CROSS JOIN job ON job.id = (SELECT id FROM job
-			WHERE name = s.name AND +status = 'FINISHED' AND NOT no_cursors ORDER BY submit_ms DESC, id DESC LIMIT 1)
-		WHERE NOT s.continuous AND job.mode = 'BATCH'
-		AND EXISTS (SELECT 1 FROM run_report r WHERE r.job_id = job.id AND r.run_no = job.run_no AND instr(r.codes, ?)) ORDER BY 1`
-	return list(ctx, j, func(r *row) UnsyncedBatch { return UnsyncedBatch{r.text(), r.text(), r.time()} }, query, string(report.OutOfSync))
+	const query = "SELECT job.name, job.id, job.finish_ms FROM " + unsyncedBatches + " ORDER BY 1"
+	return list(ctx, j, func(r *row) UnsyncedBatch { return UnsyncedBatch{r.text(), r.text(), r.time()} }, query)
 }

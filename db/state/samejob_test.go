@@ -69,7 +69,8 @@ func TestEarlierRunsAreFoundWithoutAScan(t *testing.T) {
 		plan, err := w.Store.Query(t.Context(), db.S("EXPLAIN QUERY PLAN "+s.SQL, s.Args...))
 		ok(t, err)
 		steps := fmt.Sprint(plan.Values)
-		findsByIdentity := strings.Contains(steps, "job_by_name (name=?") || strings.Contains(steps, "(id=?)")
+		findsByName := strings.Contains(steps, "job_by_name (name=?") || strings.Contains(steps, "job_by_success (name=?")
+		findsByIdentity := findsByName || strings.Contains(steps, "(id=?)")
 		if !findsByIdentity || strings.Contains(steps, "SCAN event") || strings.Contains(steps, "SCAN pipeline") {
 			t.Errorf("the plan is %s for\n%s", steps, s.SQL)
 		}

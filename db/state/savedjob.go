@@ -28,6 +28,11 @@ type SavedJob struct {
 	Changed      time.Time // when
 	Group        string    // empty: none; only SaveJob and a GroupChange store it
 
+	// These describe a pause. They are zero without one, and after a node of release 0.5.0 has written the row.
+	PausedBy string
+	PausedAt time.Time
+	PauseID  string // of the bulk action that has paused the job, or empty
+
 	After     string        // the saved job whose finished runs start this one
 	Labels    string        // sorted, separated by commas
 	TimeLimit time.Duration // of a run; 0: none
@@ -159,6 +164,7 @@ func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) er
 		if err := edit(s); err != nil || *s == old {
 			return d, err
 		}
+		j.notePause(ctx, old, s)
 		newTrigger := s.Times != old.Times || s.Zone != old.Zone || s.After != old.After
 		if old.Version == 0 || newTrigger || (old.Paused && !s.Paused) {
 			s.Done, s.Skipped = j.now(), 0
@@ -221,6 +227,7 @@ func (j *Jobs) ChangeSavedJob(ctx context.Context, name string, change func(*Sav
 		if err := change(&d.result); err != nil || d.result == old {
 			return d, err
 		}
+		j.notePause(ctx, old, &d.result)
 		d.statements = append(d.result.update(), j.auditOfBackfill(ctx, old, d.result)...)
 		switch paused := d.result.Paused; {
 		case paused && !old.Paused:
@@ -246,6 +253,14 @@ func (j *Jobs) AdvanceSavedJob(ctx context.Context, s SavedJob, run *Submit, fol
 			}
 			updates = append(updates, next.update()...)
 			events = append(events, j.returnEvent(stored, next)...)
+		}
+		// The last run may be known only by the ID in this row, or only from the row that the restore overwrites.
+		if run != nil && (run.Name != s.Name || run.RestoredFrom != "") {
+			kept, err := j.keepOutcomes(ctx, "s.name = ?", s.Name)
+			if err != nil {
+				return d, err
+			}
+			updates = append(kept, updates...)
 		}
 		switch {
 		case run == nil:
@@ -344,7 +359,12 @@ func (j *Jobs) RemoveSavedJob(ctx context.Context, name string, cleanups ...Clea
 		if err != nil {
 			return nil, err
 		}
+		forgotten, err := j.forgetOutcomes(ctx, name)
+		if err != nil {
+			return nil, err
+		}
 		out := append(unchanged(s), db.S("DELETE FROM schedule WHERE name = ?", name))
+		out = append(out, forgotten...)
 		out = append(out, forgetSchemas(s)...)
 		out = append(out, j.endCleanups(CleanupCanceled, deletions...)...)
 		out = append(out, j.addCleanups(ctx, cleanups)...)

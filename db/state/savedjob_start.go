@@ -75,6 +75,31 @@ type Origin struct {
 	ProblemParts advice.Packed `json:"problem_parts,omitempty"`
 }
 
+// storedOrigin is the column origin. It has the pause, because release 0.5.0 drops unknown fields whenever it writes the row. A table
+// of its own would still describe a pause that such a node has ended.
+type storedOrigin struct {
+	Origin
+	Pause storedPause `json:"pause,omitzero"`
+}
+
+type storedPause struct {
+	By   string `json:"by,omitempty"`
+	AtMS int64  `json:"at_ms"`
+	ID   string `json:"id,omitempty"`
+}
+
+// notePause records in a changed job who has paused it and when, or forgets that. A pause with another PauseID is a new one.
+func (j *Jobs) notePause(ctx context.Context, old SavedJob, s *SavedJob) {
+	switch {
+	case !s.Paused:
+		s.PausedBy, s.PauseID = "", ""
+		s.PausedAt = time.Time{}
+	case !old.Paused || s.PauseID != old.PauseID:
+		by, _ := ActorOf(ctx)
+		s.PausedBy, s.PausedAt = by.Name, j.now()
+	}
+}
+
 // SetProblem records why the newest start has failed or was skipped.
 func (s *SavedJob) SetProblem(problem error) {
 	s.Problem = problem.Error()
@@ -134,15 +159,26 @@ func (s *SavedJob) scanTrigger(r *row) {
 	s.Missed = r.text()
 	s.Queued = Queue(r.text())
 	s.RequestGiven = Parameters(r.text())
-	r.decode(&s.Origin)
+	var origin storedOrigin
+	r.decode(&origin)
+	s.Origin = origin.Origin
+	if s.Paused && origin.Pause.AtMS != 0 {
+		s.PausedBy = origin.Pause.By
+		s.PausedAt = time.UnixMilli(origin.Pause.AtMS).UTC()
+		s.PauseID = origin.Pause.ID
+	}
 	r.decode(&s.Backfill)
 	s.AfterRejected = r.text()
 }
 
 // triggerValues returns the values of the triggerColumns.
 func (s *SavedJob) triggerValues() []any {
+	origin := storedOrigin{Origin: s.Origin}
+	if s.Paused && !s.PausedAt.IsZero() {
+		origin.Pause = storedPause{s.PausedBy, s.PausedAt.UnixMilli(), s.PauseID}
+	}
 	return []any{s.After, s.Labels, s.TimeLimit.Milliseconds(), s.Overlap, s.Missed, string(s.Queued), string(s.RequestGiven),
-		detailOf(s.Origin), detailOf(s.Backfill), s.AfterRejected}
+		detailOf(origin), detailOf(s.Backfill), s.AfterRejected}
 }
 
 // guardOrder guards a write against a concurrent one that removes the job that s runs after, or closes a cycle with it.

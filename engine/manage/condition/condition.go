@@ -15,7 +15,7 @@ type Kind int
 
 // The kinds of conditions, each with the meaning of Condition.Size.
 const (
-	Failed         Kind = iota + 1 // milliseconds since the newest run of a job has failed
+	Failed         Kind = iota + 1 // milliseconds since the newest failure of a saved job that is failing, or of another job's newest run
 	Stalled                        // milliseconds for which rows have waited while none was written
 	Lagging                        // milliseconds by which the slowest sink is behind
 	RejectedRows                   // rows that are neither written nor discarded, in all runs of a job
@@ -40,12 +40,20 @@ type Condition struct {
 // Facts are what conditions are found in.
 type Facts struct {
 	NowMS    int64
+	Saved    []Saved              // their runs are not asked whether they have failed
 	Runs     []Run                // of each job, the newest first
 	Rejected []state.KeptRejected // the oldest first
 	Cleanups []state.Cleanup      // the oldest first
 	Offline  []OfflineNode
 	Missing  []MissingPeriod
 	Unsynced []state.UnsyncedBatch
+}
+
+// Saved is a saved job.
+type Saved struct {
+	Name   string
+	JobID  string // of its newest start
+	Health Health
 }
 
 // MissingPeriod is the oldest period that no run of a saved job has finished; see schedule.OldestMissing.
@@ -70,7 +78,7 @@ type OfflineNode struct {
 
 // Find returns all conditions. Those of one kind have the order of their facts.
 func Find(f Facts) []Condition {
-	out := slices.Concat(ofRuns(f.Runs, f.NowMS), ofRejectedRows(f.Rejected), ofCleanups(f.Cleanups))
+	out := slices.Concat(ofSaved(f.Saved, f.NowMS), ofRuns(f), ofRejectedRows(f.Rejected), ofCleanups(f.Cleanups))
 	for _, n := range f.Offline {
 		out = append(out, Condition{Kind: NodeLost, Subject: n.Addr, SinceMS: n.SinceMS, Size: f.NowMS - n.SinceMS})
 	}
@@ -95,13 +103,28 @@ func (f *Facts) AddMissing(s state.SavedJob, run state.Job) {
 	}
 }
 
-func ofRuns(runs []Run, nowMS int64) (out []Condition) {
-	hasNewerRun := make(map[string]bool, len(runs))
-	for _, r := range runs {
+func ofSaved(saved []Saved, nowMS int64) (out []Condition) {
+	for _, s := range saved {
+		if h := s.Health; h.Failing {
+			out = append(out, Condition{Kind: Failed, Subject: s.Name, JobID: h.FailedJobID, SinceMS: h.FailingSinceMS, Size: nowMS - h.FailedMS})
+		}
+	}
+	return out
+}
+
+func ofRuns(f Facts) (out []Condition) {
+	nowMS := f.NowMS
+	decided := map[string]bool{} // by name: the job is saved, or has a newer run
+	isSavedRun := map[string]bool{}
+	for _, s := range f.Saved {
+		decided[s.Name] = true
+		isSavedRun[s.JobID] = true
+	}
+	for _, r := range f.Runs {
 		add := func(kind Kind, forMS int64) {
 			out = append(out, Condition{Kind: kind, Subject: r.Job, JobID: r.ID, SinceMS: nowMS - forMS, Size: forMS})
 		}
-		if r.Failed && !hasNewerRun[r.Job] {
+		if r.Failed && !decided[r.Job] && !isSavedRun[r.ID] {
 			add(Failed, nowMS-r.EndedMS)
 		}
 		if r.StalledMS > 0 {
@@ -110,7 +133,7 @@ func ofRuns(runs []Run, nowMS int64) (out []Condition) {
 		if r.LagMS > 0 {
 			add(Lagging, r.LagMS)
 		}
-		hasNewerRun[r.Job] = true
+		decided[r.Job] = true
 	}
 	return out
 }

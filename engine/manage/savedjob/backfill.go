@@ -97,7 +97,9 @@ func (v *Service) Backfill(ctx context.Context, r BackfillRequest) (out Backfill
 	b.Total = len(starts)
 	b.Version = s.Version
 	if r.DryRun {
-		out.Job = viewOf(s, f)
+		if out.Job, err = v.view(ctx, s, f); err != nil {
+			return out, err
+		}
 		return out, canBackfill(s, f)
 	}
 	out.Job, err = v.change(ctx, r.Name, func(s *state.SavedJob, f schedule.Facts) error {

@@ -129,6 +129,10 @@ func (v *Service) saveReviewed(ctx context.Context, r Request, run state.Submit)
 	if err != nil {
 		return out, err
 	}
+	outcomes, err := v.Jobs.Outcomes(ctx, r.Name)
+	if err != nil {
+		return out, err
+	}
 	var refused error // without the prefix that SaveJob adds
 	_, err = v.Jobs.SaveJob(ctx, r.Name, func(stored *state.SavedJob) error {
 		s := *stored
@@ -141,7 +145,7 @@ func (v *Service) saveReviewed(ctx context.Context, r Request, run state.Submit)
 		out = Result{
 			Plan:     a.review,
 			Findings: slices.Concat(a.findings, gapFindings(s, run)),
-			Job:      viewOf(s, schedule.Facts{Now: v.Now()}),
+			Job:      viewOf(s, outcomes[r.Name], schedule.Facts{Now: v.Now()}),
 			Change:   "changed",
 			Starts:   s.Request != stored.Request && !s.Paused,
 		}

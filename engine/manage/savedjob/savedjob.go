@@ -29,6 +29,7 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/manage/condition"
 	"seikan/engine/manage/schedule"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -87,9 +88,17 @@ type Job struct {
 	Backfill *BackfillProgress `json:"backfill,omitempty"` // the newest one
 	// MissingSinceMS is the start of the oldest period that no run has finished, if the file uses periods.
 	MissingSinceMS int64 `json:"missing_since_ms,omitempty"`
+	// Health is zero if a node of release 0.5.0 has answered.
+	Health condition.Health `json:"health"`
 }
 
-func viewOf(s state.SavedJob, f schedule.Facts) Job {
+// view returns a saved job with its present health.
+func (v *Service) view(ctx context.Context, s state.SavedJob, f schedule.Facts) (Job, error) {
+	outcomes, err := v.Jobs.Outcomes(ctx, s.Name)
+	return viewOf(s, outcomes[s.Name], f), err
+}
+
+func viewOf(s state.SavedJob, o state.Outcome, f schedule.Facts) Job {
 	v := Job{
 		Name:     secret.Mask(s.Name),
 		Settings: settingsOf(s),
@@ -104,6 +113,7 @@ func viewOf(s state.SavedJob, f schedule.Facts) Job {
 		Queued:   len(s.Queued.Starts()) + schedule.Backlog(s, f),
 		Given:    s.Origin.Given.Values(),
 		Backfill: progressOf(s.Backfill),
+		Health:   condition.HealthOf(s, o, f),
 	}
 	if s.JobID != "" {
 		v.RunVersion = s.RunVersion
@@ -157,8 +167,12 @@ func forEachSavedJob(ctx context.Context, jobs *state.Jobs, now time.Time, do fu
 // List returns all saved jobs by name.
 func List(ctx context.Context, jobs *state.Jobs, now time.Time) ([]Job, error) {
 	out := []Job{}
-	err := forEachSavedJob(ctx, jobs, now, func(s state.SavedJob, f schedule.Facts) {
-		out = append(out, viewOf(s, f))
+	outcomes, err := jobs.Outcomes(ctx)
+	if err != nil {
+		return out, err
+	}
+	err = forEachSavedJob(ctx, jobs, now, func(s state.SavedJob, f schedule.Facts) {
+		out = append(out, viewOf(s, outcomes[s.Name], f))
 	})
 	return out, err
 }
@@ -226,7 +240,10 @@ func (v *Service) Show(ctx context.Context, r Ref) (out Details, err error) {
 	if err != nil {
 		return out, err
 	}
-	out = Details{Job: viewOf(s, f), Mode: run.Mode, Text: source.Text, Format: source.Format}
+	out = Details{Mode: run.Mode, Text: source.Text, Format: source.Format}
+	if out.Job, err = v.view(ctx, s, f); err != nil {
+		return out, err
+	}
 	out.Parameters = parametersOf(run)
 	out.MissedPeriods = missedPeriods(s, f, run)
 	out.FilterLeavesGaps = filterLeavesGaps(s, run)

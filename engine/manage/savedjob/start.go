@@ -119,6 +119,7 @@ func applyAction(s *state.SavedJob, a Action, f schedule.Facts) error {
 		return submit.Conflict("job %s has no trigger to %s: it runs on request", s.Name, action)
 	case action == Pause:
 		s.Paused = true
+		s.PauseID = ""
 		s.Queued = ""
 	case action == Resume && !s.Continuous:
 		if s.Paused {
@@ -153,7 +154,10 @@ func (v *Service) advance(ctx context.Context, name string) (Job, error) {
 		return Job{}, err
 	}
 	s, f, err := v.read(ctx, name)
-	return viewOf(s, f), err
+	if err != nil {
+		return Job{}, err
+	}
+	return v.view(ctx, s, f)
 }
 
 // passInput is all saved jobs with their facts, as of a state.Jobs.Changes. It is immutable.
