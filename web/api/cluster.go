@@ -7,7 +7,8 @@ import (
 	"seikan/engine/runtime/rpc"
 )
 
-// Overview is what needs attention, and how the cluster is doing.
+// Overview is what needs attention, and how the cluster is doing. For the console, which sends the header Seikan-Wording, its lists have
+// each job at most once, and none of a group that the user is not in.
 type Overview struct {
 	AtMS           int64            `json:"at_ms"`
 	Counts         map[JobState]int `json:"counts"`                // of the last 24 hours, and of all jobs that have not ended
@@ -76,10 +77,14 @@ type Issue struct {
 	LagMS     int64     `json:"lag_ms,omitempty"`
 	Count     int       `json:"count,omitempty"` // moved tasks, failed checkpoints
 	StalledMS int64     `json:"stalled_ms,omitempty"`
-	SameCause []string  `json:"same_cause,omitempty"` // names of other jobs that failed with the same Detail
+	SameCause []string  `json:"same_cause,omitempty"` // names of the other jobs of the Incident
 	Vertex    string    `json:"vertex,omitempty"`     // the bottleneck's plugin
 	Busy      float64   `json:"busy_ratio,omitempty"`
-	// ErrorSummary is that of the failed run.
+	// Incident is set for failed jobs. JobID, JobName and Detail are those of the first by name, and AtMS is the newest failure.
+	Incident *Incident `json:"incident,omitempty"`
+	// Further are the other issues of its jobs. Only the console gets them here.
+	Further []FurtherIssue `json:"further,omitempty"`
+	// ErrorSummary is that of the failed run, or the phrase for the cause of several.
 	ErrorSummary string `json:"error_summary,omitempty"`
 	// Targets are those of a job with rejected rows.
 	Targets []savedjob.JobSystem `json:"targets,omitempty"`

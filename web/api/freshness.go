@@ -18,9 +18,7 @@ type Freshness struct {
 	NextStartMS   int64    `json:"next_start_ms,omitempty"`
 }
 
-const freshnessRows = 8
-
-// freshnessOf returns Overview.Freshness, and the issues of all jobs that are late. A failed job does not also count as late.
+// freshnessOf returns all candidates for Overview.Freshness, and the issues of all jobs that are late. A failed job does not also count as late.
 func freshnessOf(jobs []*JobSummary, firing []state.Alert) (rows []Freshness, late []Issue) {
 	overdue := map[string]*state.Alert{}
 	for _, a := range firing {
@@ -51,7 +49,7 @@ func freshnessOf(jobs []*JobSummary, firing []state.Alert) (rows []Freshness, la
 	slices.SortStableFunc(rows, func(a, b Freshness) int {
 		return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(a.LastSuccessMS, b.LastSuccessMS))
 	})
-	return rows[:min(len(rows), freshnessRows)], late
+	return rows, late
 }
 
 // rank puts scheduled jobs before the others, whose age is often intended.

@@ -44,6 +44,9 @@ type issueFacts struct {
 	saved    []savedjob.Job
 	unsynced []state.UnsyncedBatch
 	storage  []Issue // of the checkpoint storage
+
+	connections []state.Connection
+	hidden      hiddenJobs // nil: none
 }
 
 // conditions returns what the issues have in common with alerts.
@@ -51,6 +54,7 @@ func (f issueFacts) conditions() []condition.Condition {
 	facts := condition.Facts{NowMS: f.now, Runs: make([]condition.Run, len(f.jobs)), Rejected: f.rejected, Cleanups: f.cleanups}
 	facts.Unsynced = f.unsynced
 	for _, s := range f.saved {
+		facts.Saved = append(facts.Saved, condition.Saved{Name: s.Name, JobID: s.JobID, Health: s.Health})
 		if s.MissingSinceMS != 0 {
 			facts.Missing = append(facts.Missing, condition.MissingPeriod{Job: s.Name, SinceMS: s.MissingSinceMS})
 		}
@@ -82,6 +86,7 @@ func issuesOf(f issueFacts) []Issue {
 		out = append(out, Issue{Kind: IssueStateFull, AtMS: f.now})
 	}
 	conditions := f.conditions()
+	out = append(out, f.incidentIssues(conditions)...)
 	out = append(out, runIssues(f, condition.ByRun(conditions))...)
 	out = append(out, standingIssues(conditions)...)
 	out = append(out, keyIssues(f.key, f.now)...)
@@ -97,35 +102,33 @@ func issuesOf(f issueFacts) []Issue {
 		out = append(out, Issue{Kind: IssueNoStandby, AtMS: f.now})
 	}
 	slices.SortStableFunc(out, func(a, b Issue) int {
+		if a.Incident != nil && b.Incident != nil { // they are in order
+			return 0
+		}
 		return cmp.Or(cmp.Compare(slices.Index(IssueKinds, a.Kind), slices.Index(IssueKinds, b.Kind)), cmp.Compare(b.AtMS, a.AtMS))
 	})
 	return out
 }
 
-// runIssues returns the worst issue of each run that has one. Runs that have failed with the same error share an issue.
+// isRemoved reports whether a run has ended, and its saved job was removed after it began.
+func (f issueFacts) isRemoved(j *listed) bool {
+	at, removed := f.removed[j.JobName]
+	return removed && j.FinishedMS != nil && j.SubmittedMS <= at.UnixMilli()
+}
+
+// runIssues returns the worst issue of each run that has one, apart from failures.
 func runIssues(f issueFacts, byRun map[string]condition.Set) (out []Issue) {
-	byCause := map[string]int{} // index in out
-	seen := map[string]bool{}   // names of jobs with a newer run
+	seen := map[string]bool{} // names of jobs with a newer run
 	for i := range f.jobs {
 		j := &f.jobs[i]
 		issue := Issue{AtMS: j.SubmittedMS, JobID: j.JobID, JobName: j.JobName}
 		newest := !seen[j.JobName]
 		seen[j.JobName] = true
-		if at, removed := f.removed[j.JobName]; removed && j.FinishedMS != nil && j.SubmittedMS <= at.UnixMilli() {
+		if f.isRemoved(j) {
 			continue
 		}
 		switch found := byRun[j.JobID]; {
-		case found.Has(condition.Failed) && found[condition.Failed].Size < failedRecent.Milliseconds():
-			if first, known := byCause[j.Error]; known && j.Error != "" {
-				out[first].SameCause = append(out[first].SameCause, j.JobName)
-				continue
-			}
-			byCause[j.Error] = len(out)
-			issue.Kind = IssueJobFailed
-			issue.AtMS = found[condition.Failed].SinceMS
-			issue.Detail = j.Error
-			issue.ErrorSummary = j.ErrorSummary
-		case j.MissingRows > 0 && newest && j.FinishedMS != nil:
+		case j.MissingRows > 0 && newest && j.FinishedMS != nil && !j.hasFailed():
 			issue.Kind = IssueRowsMissing
 			issue.AtMS = *j.FinishedMS
 			issue.Count = int(j.MissingRows)

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"seikan/db/state"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/manage/savedjob"
@@ -69,6 +70,8 @@ type Job struct {
 	Error string `json:"error,omitempty" wording:"brief"`
 	// ErrorSummary says in plain words why the run has failed, if that is known. It quotes no error and no row.
 	ErrorSummary string `json:"error_summary,omitempty"`
+	// Cause is that of a failed run, unless only the history knows the run.
+	Cause state.Cause `json:"cause,omitzero"`
 }
 
 // JobList is a page of jobs.

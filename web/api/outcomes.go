@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"seikan/db"
+	"seikan/db/state"
 )
 
 // The index has only an outline of each ended job of the state. The outcome (counters, error and cutover) is read when an answer
@@ -46,6 +47,7 @@ func (a *API) addOutcomes(ctx context.Context, jobs ...*Job) error {
 				j.NotKeptRows = e.job.NotKeptRows
 				j.Error = e.job.Error
 				j.ErrorSummary = e.job.ErrorSummary
+				j.Cause = e.job.Cause
 				j.CutOver = e.job.CutOver
 			}
 		}
@@ -62,6 +64,15 @@ func (a *API) addOutcomesWhere(ctx context.Context, all []listed, needed func(*l
 		}
 	}
 	return a.addOutcomes(ctx, jobs...)
+}
+
+// causeOf returns Job.Cause.
+func (a *API) causeOf(ctx context.Context, e *entry) (state.Cause, error) {
+	if !e.job.hasFailed() {
+		return state.Cause{}, nil
+	}
+	failure, err := a.b.Jobs().FailureOf(ctx, e.row.ID, e.row.RunNo, e.row.Error)
+	return failure.Cause.OrUnknown(), err
 }
 
 // readOutcomes returns the whole entries of those of the jobs that have ended in the state. Each is read once.
@@ -102,6 +113,9 @@ func (a *API) readOutcomes(ctx context.Context, ids []string) (map[string]*entry
 			return nil, err
 		}
 		if e.job.ErrorSummary, err = a.errorSummaryOf(ctx, e); err != nil {
+			return nil, err
+		}
+		if e.job.Cause, err = a.causeOf(ctx, e); err != nil {
 			return nil, err
 		}
 		if e.job.CutOver, err = a.b.Jobs().IsCutOver(ctx, row); err != nil {

@@ -7,70 +7,49 @@ import (
 	"time"
 
 	"seikan/db"
-	"seikan/engine/manage/savedjob"
+)
+
+// The most rows of the lists of an Overview.
+const (
+	issueRows     = 5
+	moreIssueRows = 100
+	freshnessRows = 8
+	busiestRows   = 6
+	eventRows     = 8
+	// eventCandidates are read for the console, which leaves out the events of the jobs that it shows elsewhere.
+	eventCandidates = 40
 )
 
 func (a *API) overview(c *Call) error {
-	facts, nodes, err := a.nodeList(c)
+	f, err := a.readIssueFacts(c)
 	if err != nil {
 		return err
 	}
-	jobs, err := a.allJobs(c.ctx())
-	if err != nil {
-		return err
-	}
-	now := a.now()
-	out := summaryOf(jobs, now)
 	firing, err := a.b.Jobs().Alerts(db.Stale(c.ctx()), 0)
 	if err != nil {
 		return err
 	}
-	out.Nodes, out.AlertsFiring = nodes, len(firing)
-	saved, err := savedjob.List(db.Stale(c.ctx()), a.b.Jobs(), now)
+	out := summaryOf(f.jobs, time.UnixMilli(f.now))
+	out.Nodes, out.AlertsFiring = f.nodes, len(firing)
+	out.AnyJobs = out.AnyJobs || len(f.saved) > 0
+	out.Freshness, f.late = freshnessOf(summarize(summaryFacts{saved: f.saved, runs: f.jobs}), firing)
+	isConsole := c.Request().Header.Get(wordingHeader) != ""
+	events := eventRows
+	if isConsole {
+		f.hidden = c.hiddenJobs(f.saved)
+		events = eventCandidates
+	}
+	out.Events, err = a.eventsWhere(c.ctx(), events, "event_type NOT IN ('job_status', 'history_queried')")
 	if err != nil {
-		return err
+		a.log.Debug("the console shows no events", "error", err)
+		out.Events = []Event{}
 	}
-	out.AnyJobs = out.AnyJobs || len(saved) > 0
-	freshness, late := freshnessOf(summarize(summaryFacts{saved: saved, runs: jobs}), firing)
-	out.Freshness = freshness
-	failing, err := a.failing.get(c.ctx())
-	if err != nil {
-		return err
+	out.Issues = issuesOf(f)
+	nameTargets(out.Issues, f.jobs)
+	if isConsole {
+		showJobsOnce(&out, f)
 	}
-	removed, err := a.removals.read(db.Stale(c.ctx()), a.b.Jobs())
-	if err != nil {
-		return err
-	}
-	schemas, err := a.schemaIssues(c.ctx())
-	if err != nil {
-		return err
-	}
-	cleanups, err := a.b.Jobs().Cleanups(db.Stale(c.ctx()))
-	if err != nil {
-		return err
-	}
-	kept, err := a.b.Jobs().KeptRejected(db.Stale(c.ctx()))
-	if err != nil {
-		return err
-	}
-	unsynced, err := a.b.Jobs().UnsyncedBatches(db.Stale(c.ctx()))
-	if err != nil {
-		return err
-	}
-	audit, err := a.b.Jobs().AuditFailures(db.Stale(c.ctx()))
-	if err != nil {
-		return err
-	}
-	if err := a.addCauses(c.ctx(), jobs); err != nil {
-		return err
-	}
-	issues := issuesOf(issueFacts{key: facts.Key, audit: audit, cleanups: cleanups, schemas: schemas, rejected: kept, removed: removed,
-		now: out.AtMS, jobs: jobs, nodes: nodes, spare: spare(facts), failing: failing, late: late, state: stateUse(nodes),
-		saved: saved, unsynced: unsynced, storage: storageIssues(facts, out.AtMS)})
-	nameTargets(issues, jobs)
-	out.IssueCount = len(issues)
-	out.Issues = issues[:min(len(issues), 5)]
-	out.MoreIssues = issues[len(out.Issues):min(len(issues), 105)]
+	out.shorten()
 	for i := range out.Issues {
 		if out.Issues[i].Kind == IssueHighLag {
 			a.blame(c.ctx(), &out.Issues[i])
@@ -79,22 +58,52 @@ func (a *API) overview(c *Call) error {
 	if err := a.addRecent(c.ctx(), out.Busiest); err != nil {
 		a.log.Debug("the console shows jobs without their recent throughput", "error", err)
 	}
-	out.Events, err = a.eventsWhere(c.ctx(), 8, "event_type NOT IN ('job_status', 'history_queried')")
-	if err != nil {
-		a.log.Debug("the console shows no events", "error", err)
-		out.Events = []Event{}
-	}
 	return c.answer(out)
 }
 
-// addCauses adds the outcomes of the jobs whose newest run has failed, because issues quote their errors.
-func (a *API) addCauses(ctx context.Context, jobs []listed) error {
-	seen := map[string]bool{} // names of jobs with a newer run
-	return a.addOutcomesWhere(ctx, jobs, func(j *listed) bool {
-		newest := !seen[j.JobName]
-		seen[j.JobName] = true
-		return newest && j.hasFailed()
-	})
+// shorten limits the lists of an overview, in which all issues are in Issues.
+func (o *Overview) shorten() {
+	issues := o.Issues
+	o.IssueCount = len(issues)
+	o.Issues = issues[:min(len(issues), issueRows)]
+	o.MoreIssues = issues[len(o.Issues):min(len(issues), issueRows+moreIssueRows)]
+	o.Freshness = o.Freshness[:min(len(o.Freshness), freshnessRows)]
+	o.Busiest = o.Busiest[:min(len(o.Busiest), busiestRows)]
+}
+
+// readIssueFacts returns all facts except for the late and the hidden jobs.
+func (a *API) readIssueFacts(c *Call) (issueFacts, error) {
+	facts, nodes, err := a.nodeList(c)
+	if err != nil {
+		return issueFacts{}, err
+	}
+	f, err := a.readFailureFacts(c.ctx())
+	if err != nil {
+		return f, err
+	}
+	f.nodes = nodes
+	f.key = facts.Key
+	f.spare = spare(facts)
+	f.state = stateUse(nodes)
+	f.storage = storageIssues(facts, f.now)
+	if f.failing, err = a.failing.get(c.ctx()); err != nil {
+		return f, err
+	}
+	if f.schemas, err = a.schemaIssues(c.ctx()); err != nil {
+		return f, err
+	}
+	ctx := db.Stale(c.ctx())
+	if f.cleanups, err = a.b.Jobs().Cleanups(ctx); err != nil {
+		return f, err
+	}
+	if f.rejected, err = a.b.Jobs().KeptRejected(ctx); err != nil {
+		return f, err
+	}
+	if f.unsynced, err = a.b.Jobs().UnsyncedBatches(ctx); err != nil {
+		return f, err
+	}
+	f.audit, err = a.b.Jobs().AuditFailures(ctx)
+	return f, err
 }
 
 // nameTargets adds the targets of their jobs to the issues of rejected rows.
@@ -181,6 +190,5 @@ func summaryOf(jobs []listed, now time.Time) Overview {
 	out.SourceRowsPerS = round(out.SourceRowsPerS, 1)
 	out.SinkRowsPerS = round(out.SinkRowsPerS, 1)
 	slices.SortStableFunc(out.Busiest, func(a, b Job) int { return cmp.Compare(*b.SinkRowsPerS, *a.SinkRowsPerS) })
-	out.Busiest = out.Busiest[:min(len(out.Busiest), 6)]
 	return out
 }

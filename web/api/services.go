@@ -147,7 +147,7 @@ func (a *API) savedJobs(c *Call) error {
 
 // The operations of connections.
 var (
-	ListConnections     = listOperation("Lists connections with the jobs that use them, secrets hidden.", connection.List)
+	ListConnections     = Operation{Summary: "Lists connections with the jobs that use them, secrets hidden.", Answer: []ConnectionView{}, Do: (*API).connections}
 	ListConnectionTypes = Operation{Summary: "Lists the types of connections with their options.", Answer: []Plugin{}, Do: (*API).connectionTypes}
 	SaveConnection      = serviceOperation("Tests a connection from all nodes, and saves it if it works.", func(c *Call, s Services, r connection.Request) (connection.Outcome, error) {
 		return s.Connections.Save(c.ctx(), r)

@@ -76,7 +76,6 @@ test('a failed run names its row to operators, and its remedy copies the other r
     await viewer.getByText('A row violates a constraint of the target').first().waitFor()
     expect(await viewer.locator('main').innerText()).not.toMatch(/7654321|-4711|bob@|failed: Sink/)
   }
-  await viewer.getByRole('table', { name: 'Freshness' }).getByRole('row').nth(1).getByText('Failed').waitFor()
 
   await click(page, 'Allow 100 rejected rows…')
   await page.getByText('A run may reject up to 100 rows instead of 0.').waitFor()
