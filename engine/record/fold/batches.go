@@ -28,7 +28,7 @@ type Batches struct {
 // NewBatches returns a Batches with room for a number of keys.
 func NewBatches(keys int) *Batches {
 	f := &Batches{}
-	f.seen.resize(keys)
+	f.seen.expect(keys)
 	return f
 }
 
