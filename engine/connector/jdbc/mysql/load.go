@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -19,6 +20,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // mysqlLoad inserts rows by LOAD DATA LOCAL, which costs the server much less than INSERT. But instead of refusing a row, it changes
@@ -28,6 +30,7 @@ type mysqlLoad struct {
 	statement string
 	name      string // of the data; the driver sends nothing else, whatever a server asks for
 	fields    []Literal
+	types     []record.Type // of the fields
 	strikes   int
 }
 
@@ -72,6 +75,7 @@ func (d family) loader(ctx context.Context, conn *sql.Conn, s *dialect.Target, c
 			return nil, err
 		}
 		l.fields = append(l.fields, field)
+		l.types = append(l.types, in.Type)
 	}
 	// Some clusters commit in the middle of it.
 	const ask = "SHOW VARIABLES LIKE 'wsrep_load_data_splitting'"
@@ -173,12 +177,38 @@ type mysqlData struct {
 	l       *mysqlLoad
 	columns []int
 	rows    []dialect.Piece
-	arrays  []arrow.Array
+	bound   []loadColumn // of the first piece
 	row     int
 	began   bool // the server has asked for it
 	buf     []byte
 	sent    int
 	err     error // a value that MySQL does not have
+}
+
+// loadColumn is a column of a batch.
+type loadColumn struct {
+	values arrow.Array
+	nulls  bool
+	plain  func(dst []byte, row int) []byte // a faster form of its field, if the values are loaded as their usual texts; or nil
+}
+
+func bindColumn(t record.Type, values arrow.Array) loadColumn {
+	c := loadColumn{values: values, nulls: values.NullN() > 0}
+	switch t.Kind {
+	case record.String:
+		if values.Len() == 0 || needsEscapes(values.(*array.String).ValueBytes()) {
+			return c
+		}
+	case record.Int, record.BigInt, record.Decimal, record.Date, record.Timestamp:
+	default:
+		return c
+	}
+	c.plain = textvalue.Bind(t, textvalue.Options{DateTime: textvalue.DateTimeDashShort}, values)
+	return c
+}
+
+func needsEscapes(texts []byte) bool {
+	return bytes.IndexByte(texts, '\t') >= 0 || bytes.IndexByte(texts, '\n') >= 0 || bytes.IndexByte(texts, '\\') >= 0
 }
 
 // Read implements io.Reader.
@@ -203,23 +233,28 @@ func (r *mysqlData) Read(p []byte) (int, error) {
 func (r *mysqlData) print() (err error) {
 	part := r.rows[0]
 	if r.row == 0 {
-		r.arrays = r.arrays[:0]
-		for _, c := range r.columns {
-			r.arrays = append(r.arrays, part.Batch.Data.Column(c))
+		r.bound = r.bound[:0]
+		for i, c := range r.columns {
+			r.bound = append(r.bound, bindColumn(r.l.types[i], part.Batch.Data.Column(c)))
 		}
 	}
-	row := part.Rows[r.row]
-	for i, field := range r.l.fields {
+	row, buf := part.Rows[r.row], r.buf
+	for i := range r.bound {
 		if i > 0 {
-			r.buf = append(r.buf, '\t')
+			buf = append(buf, '\t')
 		}
-		if r.arrays[i].IsNull(row) {
-			r.buf = append(r.buf, `\N`...)
-		} else if r.buf, err = field(r.buf, r.arrays[i], row); err != nil {
-			return err
+		switch c := &r.bound[i]; {
+		case c.nulls && c.values.IsNull(row):
+			buf = append(buf, `\N`...)
+		case c.plain != nil:
+			buf = c.plain(buf, row)
+		default:
+			if buf, err = r.l.fields[i](buf, c.values, row); err != nil {
+				return err
+			}
 		}
 	}
-	r.buf = append(r.buf, '\n')
+	r.buf = append(buf, '\n')
 	r.row++
 	if r.row == len(part.Rows) {
 		r.rows, r.row = r.rows[1:], 0
