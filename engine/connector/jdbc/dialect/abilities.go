@@ -111,6 +111,7 @@ type ReaderAbilities struct {
 	KeyKeeper      KeyKeeper
 	GuardedReader  GuardedReader
 	SkippingReader SkippingReader
+	RunReader      RunReader
 }
 
 // ResolveReader finds the abilities of a reader.
@@ -119,6 +120,7 @@ func ResolveReader(r RowReader) ReaderAbilities {
 	a.KeyKeeper, _ = r.(KeyKeeper)
 	a.GuardedReader, _ = r.(GuardedReader)
 	a.SkippingReader, _ = r.(SkippingReader)
+	a.RunReader, _ = r.(RunReader)
 	return a
 }
 

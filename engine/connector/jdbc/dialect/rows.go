@@ -39,6 +39,29 @@ type KeyKeeper interface {
 	Kept(column int, v []byte) driver.Value
 }
 
+// RunReader is a RowReader that collects many rows in one call, which is faster than Next and Add for each.
+type RunReader interface {
+	// AddRun may follow Add. It has the effect of Next and Add for those of the next rows that it has at hand, which may be none. It never
+	// waits. Large rows, failures and the end of the result are left to Next.
+	AddRun(RunRequest) Run
+}
+
+// RunRequest is the argument of AddRun.
+type RunRequest struct {
+	Rows  int   // the most rows
+	Bytes int   // the run ends with the row with which it reaches this size
+	Keys  []int // the columns for Run.Same
+	// Invalid gets each error of Add with the index of its row in the run, in their order. That row is the current one during the call.
+	Invalid func(row int, err error)
+}
+
+// Run describes the rows that AddRun has collected.
+type Run struct {
+	Rows  int
+	Bytes int
+	Same  int // how many rows at the end have the keys of the last one
+}
+
 // ReadValues reads a query through the driver's values. reader returns the function that appends them to a builder.
 func ReadValues(ctx context.Context, conn *sql.Conn, d Dialect, statement string, args []any, schema *record.Schema, into *array.RecordBuilder,
 	reader func(t record.Type, b array.Builder) (func(v driver.Value) error, error)) (RowReader, error) {

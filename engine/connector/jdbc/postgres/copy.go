@@ -297,7 +297,7 @@ type pgStream struct {
 }
 
 // pgChunk is the size at which the stream stops to make rows.
-const pgChunk = 64 << 10
+const pgChunk = 128 << 10
 
 func (s *pgStream) stop() {
 	s.mu.Lock()
@@ -321,6 +321,24 @@ func (s *pgStream) Read(p []byte) (int, error) {
 	n := copy(p, s.buf[s.sent:])
 	s.sent += n
 	return n, nil
+}
+
+// WriteTo replaces Read for an exchange, which saves a copy and takes fewer system calls. It returns before stop is called.
+func (s *pgStream) WriteTo(w io.Writer) (written int64, _ error) {
+	for {
+		for part := range slices.Chunk(s.buf, 2*pgChunk) { // the exchange copies it, and a row may be large
+			n, err := w.Write(part)
+			written += int64(n)
+			if err != nil {
+				return written, err
+			}
+		}
+		s.buf = s.buf[:0]
+		s.fill()
+		if len(s.buf) == 0 {
+			return written, nil
+		}
+	}
 }
 
 func (s *pgStream) fill() {

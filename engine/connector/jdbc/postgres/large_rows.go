@@ -28,6 +28,7 @@ type MessageGate struct {
 	short   []byte // the unread rest of a message that stands for a skipped one
 	guard   dialect.RowGuard
 	skipped *dialect.SkippedRow
+	single  bool // pgconn gets one message at a time, so that the following ones stay here; see unread
 }
 
 const gateKey = "gate"
@@ -62,11 +63,31 @@ func (g *MessageGate) Read(p []byte) (int, error) {
 		return 0, err
 	}
 	buffered, _ := g.in.Peek(g.in.Buffered()) // cannot fail
+	if g.single {
+		n, err := g.in.Discard(copy(p, buffered[:min(len(buffered), g.passing)]))
+		g.passing -= n
+		return n, err
+	}
 	n := copy(p, buffered)
 	g.passing = endOfSmall(p[:n], g.passing) // the copy is in the processor's cache, unlike the buffer
 	n, err := g.in.Discard(min(n, g.passing))
 	g.passing -= n
 	return n, err
+}
+
+// unread returns what has arrived of the messages of which pgconn has seen nothing, or nil while one is being passed. None of
+// the complete ones is large.
+func (g *MessageGate) unread() []byte {
+	if g.passing > 0 || len(g.short) > 0 {
+		return nil
+	}
+	buffered, _ := g.in.Peek(min(g.in.Buffered(), plugin.BatchBytes)) // cannot fail
+	return buffered
+}
+
+// withhold drops whole messages from the beginning of unread. Their bytes stay valid until the next Read.
+func (g *MessageGate) withhold(bytes int) {
+	_, _ = g.in.Discard(bytes) // they are buffered
 }
 
 func bodyBytes(header []byte) int { return max(int(binary.BigEndian.Uint32(header[1:]))-4, 0) }

@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"bytes"
 	"context"
 	"database/sql"
 	"database/sql/driver"
@@ -8,11 +9,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgproto3"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/postgres/pgbinary"
@@ -51,7 +54,9 @@ func (r *pgResults) Guard(guard dialect.RowGuard) {
 func (r *pgResults) Skipped() *dialect.SkippedRow { return r.skipped }
 
 func (r *pgResults) Next() error {
-	if r.result.NextRow() {
+	found := r.result.NextRow()
+	r.gate.single = false // unless a run follows
+	if found {
 		r.values = r.result.Values()
 		r.skipped = r.gate.TakeSkipped()
 		return nil
@@ -63,6 +68,7 @@ func (r *pgResults) Next() error {
 }
 
 func (r *pgResults) Close() error {
+	r.gate.single = false
 	_, err := r.result.Close()
 	r.gate.Guard(dialect.RowGuard{})
 	r.gate.TakeSkipped() // of a row that nobody has asked for
@@ -76,7 +82,14 @@ type pgReader struct {
 	formats []int16
 	decoder *pgbinary.Decoder
 	schema  *arrow.Schema
+
+	frontend *pgproto3.Frontend
+	run      pgbinary.Run
+	ofRun    [][]byte // room for the values of a row of the run
+	earlier  [][]byte // likewise
 }
+
+var _ dialect.RunReader = (*pgReader)(nil)
 
 func (d family) ReadRows(ctx context.Context, conn *sql.Conn, statement string, args []any, schema *record.Schema, into *array.RecordBuilder) (dialect.RowReader, error) {
 	named := make([]driver.NamedValue, len(args))
@@ -118,7 +131,10 @@ func (d family) ReadRows(ctx context.Context, conn *sql.Conn, statement string, 
 			return err
 		}
 		r.gate = GateOf(conn.PgConn)
+		r.frontend = conn.Frontend()
+		r.gate.single = true
 		r.result, err = conn.read(ctx, statement, values, formats, r.formats)
+		r.gate.single = err == nil
 		return err
 	})
 	if err != nil {
@@ -156,6 +172,51 @@ func (r *pgReader) Add() (bytes int, err error) {
 		bytes += len(v) + 4
 	}
 	return bytes, r.decoder.Row(r.values)
+}
+
+// AddRun decodes rows in the buffer of the gate. pgconn never sees them, and need not: it keeps no state about rows. It gets all other
+// messages, and the row at the end of the buffer, so it alone waits for the server and handles failures.
+func (r *pgReader) AddRun(request dialect.RunRequest) dialect.Run {
+	r.gate.single = true
+	if r.frontend.ReadBufferLen() > 0 { // pgconn has earlier rows
+		return dialect.Run{}
+	}
+	length, size := r.run.Scan(r.gate.unread(), len(r.columns), pgbinary.Limits{Rows: request.Rows, Bytes: request.Bytes})
+	if length == 0 {
+		return dialect.Run{}
+	}
+	r.gate.withhold(length)
+	r.skipped = nil
+	for row, err := range r.decoder.Rows(&r.run) {
+		if err != nil {
+			r.moveTo(row)
+			request.Invalid(row, err)
+		}
+	}
+	r.moveTo(r.run.Len() - 1)
+	return dialect.Run{Rows: r.run.Len(), Bytes: size, Same: r.sameAtEnd(request.Keys)}
+}
+
+// moveTo makes a row of the run the current one.
+func (r *pgReader) moveTo(row int) {
+	r.ofRun = r.run.Values(r.ofRun, row)
+	r.values = r.ofRun
+}
+
+// sameAtEnd returns how many rows at the end of the run have the keys of its last row, which is the current one.
+func (r *pgReader) sameAtEnd(keys []int) int {
+	differs := func(column int) bool {
+		a, b := r.values[column], r.earlier[column]
+		return (a == nil) != (b == nil) || !bytes.Equal(a, b)
+	}
+	rows := r.run.Len()
+	for same := 1; same < rows && len(keys) > 0; same++ {
+		r.earlier = r.run.Values(r.earlier, rows-1-same)
+		if slices.ContainsFunc(keys, differs) {
+			return same
+		}
+	}
+	return rows
 }
 
 func (r *pgReader) Batch() arrow.RecordBatch {

@@ -21,6 +21,8 @@ type filler struct {
 	reader  dialect.RowReader
 	keeper  dialect.KeyKeeper      // nil if the reader is none
 	skipper dialect.SkippingReader // likewise
+	runs    dialect.RunReader      // likewise, or if each row must be looked at
+	keys    []int                  // indexes of the order columns
 
 	// The current batch.
 	rows  int
@@ -53,6 +55,12 @@ func (s *splitReader) newFiller(reader dialect.RowReader) (_ *filler, err error)
 		f.checksum = &checksum{keeper: f.keeper, columns: len(s.table.schema.Columns)}
 	}
 	f.watched = s.table.watchedKeys()
+	if s.stop == nil && f.checksum == nil && len(f.watched) == 0 {
+		f.runs = abilities.RunReader
+	}
+	for _, column := range s.order {
+		f.keys = append(f.keys, column.index)
+	}
 	var p positionToken
 	if len(s.split.At.Token) > 0 && json.Unmarshal(s.split.At.Token, &p) == nil && len(p.Key) == len(f.last) {
 		for i, k := range p.Key {
@@ -83,12 +91,39 @@ func (f *filler) add(skipped *dialect.SkippedRow) {
 	case skipped != nil:
 		f.rejectSkipped(skipped)
 	case wrong != nil:
-		schema := f.owner.table.schema
-		row := rowname.Row{Schema: schema, Key: schemadiff.Key(schema), Text: f.reader.Text}
-		f.reject(row.Name(wrong), f.reader.Text)
+		f.rejectInvalid(wrong)
 	default:
 		f.watchKeys()
 	}
+}
+
+// addRun appends the next rows that the reader has at hand, until the batch is full, and reports whether there were any. It follows add.
+func (f *filler) addRun(maxRows int) bool {
+	if f.runs == nil || f.owner.filling.release != nil { // a large row ends its batch
+		return false
+	}
+	before := f.rows
+	run := f.runs.AddRun(dialect.RunRequest{Rows: maxRows - f.rows, Bytes: plugin.BatchBytes - f.bytes, Keys: f.keys, Invalid: func(row int, wrong error) {
+		f.rows = before + row + 1
+		f.rejectInvalid(wrong)
+	}})
+	if run.Rows == 0 {
+		return false
+	}
+	f.rows = before + run.Rows
+	f.bytes += run.Bytes
+	if f.keyChanged() || run.Same < run.Rows {
+		f.same = 0
+	}
+	f.same += int64(run.Same)
+	return true
+}
+
+// rejectInvalid marks the last row, which is the reader's current one, as having a wrong value.
+func (f *filler) rejectInvalid(wrong error) {
+	schema := f.owner.table.schema
+	row := rowname.Row{Schema: schema, Key: schemadiff.Key(schema), Text: f.reader.Text}
+	f.reject(row.Name(wrong), f.reader.Text)
 }
 
 // reject marks the last row as invalid.

@@ -53,8 +53,9 @@ func (s *splitReader) pump(ctx context.Context, rows dialect.RowReader, statemen
 			began = time.Now()
 		}
 		f.add(skipped)
+		ran := f.addRun(maxRows) // no row is skipped after one that is not
 		// Asking for the time costs a few percent, so a row that comes quickly after many others does not do it.
-		late := (f.rows < 64 || f.rows%64 == 0) && time.Since(began) > maxWait/4
+		late := (ran || f.rows < 64 || f.rows%64 == 0) && time.Since(began) > maxWait/4
 		full := f.rows == maxRows || f.bytes >= plugin.BatchBytes || s.filling.release != nil
 		switch {
 		case s.stop.reachedBy(f):

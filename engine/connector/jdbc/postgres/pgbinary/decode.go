@@ -86,11 +86,15 @@ func (d *Decoder) Row(values [][]byte) error {
 	var first error
 	for i := range d.cells {
 		if err := d.cells[i].add(d.rows, values[i]); err != nil && first == nil {
-			first = advice.Errorf("column %s: %w", advice.Column(d.columns[i].Name), forLog(err, d.columns[i].Logged))
+			first = d.inColumn(i, err)
 		}
 	}
 	d.rows++
 	return first
+}
+
+func (d *Decoder) inColumn(i int, err error) error {
+	return advice.Errorf("column %s: %w", advice.Column(d.columns[i].Name), forLog(err, d.columns[i].Logged))
 }
 
 // Build returns the columns of the rows since the last call, and their number.

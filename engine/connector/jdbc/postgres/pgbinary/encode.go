@@ -74,13 +74,27 @@ func (e *Encoder) Row(dst []byte, row int) ([]byte, error) {
 			dst = append(dst, 0xff, 0xff, 0xff, 0xff)
 			continue
 		}
-		if s.layout != other {
-			dst = s.append(dst, row)
-			continue
-		}
-		var err error
-		if dst, err = sized(dst, row, s.put); err != nil {
-			return dst[:start], advice.Errorf("column %s: %w", advice.Column(e.to[i].Name), err)
+		switch s.layout {
+		case four:
+			dst = binary.BigEndian.AppendUint64(dst, 4<<32|uint64(uint32(s.ints[row])))
+		case days:
+			dst = binary.BigEndian.AppendUint64(dst, 4<<32|uint64(uint32(int32(s.days[row])-epochDays)))
+		case eight:
+			dst = binary.BigEndian.AppendUint64(append(dst, 0, 0, 0, 8), uint64(s.longs[row]))
+		case micros:
+			dst = binary.BigEndian.AppendUint64(append(dst, 0, 0, 0, 8), uint64(int64(s.timestamps[row])-epochMicros))
+		case numerics:
+			at := len(dst)
+			dst = appendNumeric(append(dst, 0, 0, 0, 0), s.decimals[row], s.scale)
+			dst[at+3] = byte(len(dst) - at - lengthBytes)
+		case texts:
+			size := s.ends[row+1] - s.ends[row]
+			dst = appendPrefix(binary.BigEndian.AppendUint32(dst, uint32(size)), s.bytes[s.ends[row]-s.ends[0]:], int(size))
+		default:
+			var err error
+			if dst, err = sized(dst, row, s.put); err != nil {
+				return dst[:start], advice.Errorf("column %s: %w", advice.Column(e.to[i].Name), err)
+			}
 		}
 	}
 	return dst, nil

@@ -95,11 +95,12 @@ func decimalOf(v []byte, t *record.Type, limit *decimal128.Num) (decimal128.Num,
 	if err := checkNumeric(v); err != nil {
 		return decimal128.Num{}, err
 	}
-	if n, minus, ok := parseShort(v, t.Scale); ok && (t.Precision > 19 || n < powers[t.Precision]) {
-		if minus {
-			return decimal128.FromI64(-int64(n)), nil
-		}
-		return decimal128.FromI64(int64(n)), nil
+	var digits uint64
+	for i, b := range v[numericHeader:min(len(v), numericHeader+2*shortDigits)] {
+		digits |= uint64(b) << ((56 - 8*i) & 63)
+	}
+	if n, ok := parseShort(binary.BigEndian.Uint64(v), digits, t); ok {
+		return decimal128.FromI64(n), nil
 	}
 	n, minus, err := parseNumeric(v, t.Scale)
 	if errors.Is(err, errOverflow) {
@@ -118,39 +119,38 @@ func decimalOf(v []byte, t *record.Type, limit *decimal128.Num) (decimal128.Num,
 	return d, nil
 }
 
-// parseShort returns a value of up to four digits times 10^scale, if that is a whole number of usual size.
-func parseShort(v []byte, scale int) (n uint64, minus, ok bool) {
-	if len(v) > numericHeader+8 {
-		return 0, false, false
+// shortDigits is the number of digits that one uint64 holds.
+const shortDigits = 4
+
+// parseShort returns a value times 10^scale, if it is valid, has at most shortDigits, and fits exactly into t and into 18 decimal digits.
+// head is its header, and digits are the 8 bytes after that, which may reach beyond the value.
+func parseShort(head, digits uint64, t *record.Type) (_ int64, ok bool) {
+	const lanes = 0x0001_0001_0001_0001
+	count, sign := head>>48, uint16(head>>16)
+	if count > shortDigits || sign&^negative != 0 {
+		return 0, false
 	}
-	head := binary.BigEndian.Uint64(v)
-	digits := int(head >> 48)
-	exponent := (int(int16(head>>32))-digits+1)*4 + scale
-	minus = uint16(head>>16) == negative
-	if (!minus && uint16(head>>16) != 0) || exponent < -3 {
-		return 0, false, false
+	digits >>= 16 * (shortDigits - count)
+	if (digits|(digits+(0x8000-numericBase)*lanes))&(0x8000*lanes) != 0 { // a digit is above 9999
+		return 0, false
 	}
-	if digits == 0 {
-		return 0, false, true
+	pairs := digits>>16&0xffff_0000_ffff*numericBase + digits&0xffff_0000_ffff
+	n := pairs>>32*(numericBase*numericBase) + pairs&0xffff_ffff
+	var lost uint64
+	switch exponent := (int(int16(head>>32))-int(count)+1)*4 + t.Scale; { // division by a constant is fast
+	case exponent == -2:
+		n, lost = n/100, n%100
+	case uint(exponent) < uint(len(powers)):
+		lost, n = bits.Mul64(n, powers[exponent])
+	case exponent == -1:
+		n, lost = n/10, n%10
+	case exponent == -3:
+		n, lost = n/1000, n%1000
+	default:
+		return 0, false
 	}
-	last := len(v) - 2
-	for i := numericHeader; i < last; i += 2 {
-		n = n*10000 + uint64(v[i])<<8 + uint64(v[i+1])
-	}
-	rest := uint64(v[last])<<8 + uint64(v[last+1])
-	switch exponent { // division by a constant is fast
-	case 1, 2, 3, 4:
-		return (n*10000 + rest) * powers[exponent], minus, digits < 4
-	case 0:
-		return n*10000 + rest, minus, true
-	case -1:
-		return n*1000 + rest/10, minus, rest%10 == 0
-	case -2:
-		return n*100 + rest/100, minus, rest%100 == 0
-	case -3:
-		return n*10 + rest/1000, minus, rest%1000 == 0
-	}
-	return 0, false, false
+	minus := int64(sign / negative)
+	return (int64(n) ^ -minus) + minus, lost == 0 && n < powers[min(t.Precision, 18)]
 }
 
 func tooLarge(t record.Type) error {
@@ -215,14 +215,15 @@ func parseNumeric(v []byte, scale int) (n uint128, minus bool, err error) {
 
 // appendNumeric appends the value n / 10^scale, without its length.
 func appendNumeric(dst []byte, n decimal128.Num, scale int) []byte {
+	if head, digits, ok := shortForm(n, scale); ok {
+		end := len(dst) + numericHeader + 2*int(head>>48)
+		return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(dst, head), digits)[:end]
+	}
 	sign := uint16(0)
 	if n.Sign() < 0 {
 		sign, n = negative, n.Negate()
 	}
 	v := uint128{uint64(n.HighBits()), n.LowBits()}
-	if v.hi == 0 && scale <= 4 {
-		return appendShort(dst, v.lo, scale, sign)
-	}
 	if n == NaN {
 		return binary.BigEndian.AppendUint64(dst, notANumber<<16)
 	}
@@ -271,41 +272,30 @@ func appendNumeric(dst []byte, n decimal128.Num, scale int) []byte {
 	return dst
 }
 
-// appendShort appends v / 10^scale for a scale of 4 at most.
-func appendShort(dst []byte, v uint64, scale int, sign uint16) []byte {
-	part := uint64(0) // the only digit after the point
-	if scale == 2 {   // division by a constant is faster
-		v, part = v/100, v%100*100
+// shortForm is the inverse of parseShort, for a value with at most 12 decimal digits before the point and 4 after it.
+func shortForm(n decimal128.Num, scale int) (head, digits uint64, ok bool) {
+	minus := int64(n.LowBits()) >> 63
+	if n.HighBits() != minus || uint(scale) > 4 {
+		return 0, 0, false
+	}
+	v := (n.LowBits() ^ uint64(minus)) - uint64(minus)
+	var whole, part uint64
+	if scale == 2 { // division by a constant is faster
+		whole, part = v/100, v%100*100
 	} else {
-		v, part = v/powers[scale], v%powers[scale]*powers[4-scale]
+		whole, part = v/powers[scale], v%powers[scale]*powers[4-scale]
 	}
-	var digits [5]uint16 // before the point, the last one first
-	count := 0
-	for ; v > 0; v /= 10000 {
-		digits[count] = uint16(v % 10000)
-		count++
+	if whole >= 1e12 {
+		return 0, 0, false
 	}
-	weight, first := count-1, 0
-	if part == 0 { // zeros at the end are left out
-		for first < count && digits[first] == 0 {
-			first++
-		}
+	upper := whole / numericBase
+	digits = upper/numericBase<<48 | upper%numericBase<<32 | whole%numericBase<<16 | part
+	if digits == 0 {
+		return uint64(scale), 0, true
 	}
-	n := count - first
-	switch {
-	case part > 0:
-		n++
-	case count == 0:
-		weight, sign = 0, 0
-	}
-	dst = binary.BigEndian.AppendUint64(dst, uint64(n)<<48|uint64(uint16(weight))<<32|uint64(sign)<<16|uint64(scale))
-	for i := count - 1; i >= first; i-- {
-		dst = binary.BigEndian.AppendUint16(dst, digits[i])
-	}
-	if part > 0 {
-		dst = binary.BigEndian.AppendUint16(dst, uint16(part))
-	}
-	return dst
+	leading, trailing := uint64(bits.LeadingZeros64(digits))/16, uint64(bits.TrailingZeros64(digits))/16 // zeros, which are left out
+	count, weight := shortDigits-leading-trailing, uint16(2-leading)
+	return count<<48 | uint64(weight)<<32 | uint64(minus)&negative<<16 | uint64(scale), digits << (16 * leading & 63), true
 }
 
 // appendWhole appends an integer as numeric.

@@ -327,6 +327,8 @@ func FuzzDecoder(f *testing.F) {
 	f.Fuzz(func(t *testing.T, oid uint32, v []byte) {
 		if _, ok := TypeOf(oid, -1); ok && v != nil {
 			decode(t, oid, -1, v)
+			typ, _ := TypeOf(oid, -1)
+			wantSameAsRows(t, []Column{{OID: oid, Type: typ}}, [][][]byte{{v}, {nil}, {v}, {v}})
 		}
 	})
 }

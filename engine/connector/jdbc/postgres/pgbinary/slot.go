@@ -2,7 +2,6 @@ package pgbinary
 
 import (
 	"bytes"
-	"encoding/binary"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -64,25 +63,4 @@ func (s *slot) bind(column arrow.Array) {
 			}
 		}
 	}
-}
-
-// append appends a value after its length.
-func (s *slot) append(dst []byte, row int) []byte {
-	switch s.layout {
-	case four:
-		return binary.BigEndian.AppendUint64(dst, 4<<32|uint64(uint32(s.ints[row])))
-	case days:
-		return binary.BigEndian.AppendUint64(dst, 4<<32|uint64(uint32(int32(s.days[row])-epochDays)))
-	case eight:
-		return binary.BigEndian.AppendUint64(append(dst, 0, 0, 0, 8), uint64(s.longs[row]))
-	case micros:
-		return binary.BigEndian.AppendUint64(append(dst, 0, 0, 0, 8), uint64(int64(s.timestamps[row])-epochMicros))
-	case numerics:
-		at := len(dst)
-		dst = appendNumeric(append(dst, 0, 0, 0, 0), s.decimals[row], s.scale)
-		dst[at+3] = byte(len(dst) - at - 4)
-		return dst
-	}
-	from, to := s.ends[row]-s.ends[0], s.ends[row+1]-s.ends[0]
-	return append(binary.BigEndian.AppendUint32(dst, uint32(to-from)), s.bytes[from:to]...)
 }
