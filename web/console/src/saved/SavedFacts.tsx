@@ -7,16 +7,28 @@ import { useFormat } from '../i18n/format'
 import { useCalendar } from './calendar'
 import { editPath, savedPath } from './saved'
 import { useText } from './text'
+import { ownZone } from './triggers'
 import { TriggerWords } from './TriggerWords'
 
-/** When a saved job starts next, as a part of its header. */
+/** What starts a saved job, and when it starts next, as a part of its header. */
 export function NextStart({ job }: { job: SavedJob }) {
   const t = useText()
   const format = useFormat()
   const calendar = useCalendar()
   const { after, next_start_ms: next } = job
-  if (next) return <span title={format.exact(next)}>{t('nextStart', { time: calendar.start(next) })}</span>
-  if (!after) return <span><TriggerWords trigger={job} /></span>
+  // The next start is in the browser's time zone, so a schedule in another one names it.
+  const isForeign = !!job.schedule && !!job.timezone && job.timezone !== ownZone
+  if (!after) {
+    return (
+      <>
+        <span title={job.schedule}>
+          <TriggerWords trigger={job} />
+          {isForeign && <span translate="no"> ({job.timezone})</span>}
+        </span>
+        {!!next && <span title={format.exact(next)}>{t('nextStart', { time: calendar.start(next) })}</span>}
+      </>
+    )
+  }
   const upstream = (
     <Link className="plain" to={savedPath(after)} translate="no">
       {after}

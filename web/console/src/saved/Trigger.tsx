@@ -16,7 +16,7 @@ type Kind = keyof typeof icons
 export function TriggerText(trigger: Trigger) {
   const Icon = icons[(trigger.trigger ?? 'manual') as Kind]
   return (
-    <span className="route" title={trigger.timezone}>
+    <span className="route trigger-words" title={[trigger.schedule, trigger.timezone].join(' ').trim() || undefined}>
       <Icon className="i" aria-hidden />
       <TriggerWords trigger={trigger} />
     </span>
