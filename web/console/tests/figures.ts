@@ -41,31 +41,37 @@ sink { Console { log.print.data = false } }`
 test.each([
   ['job page with 200 vertices', large, 'graph', '[data-vertex]'],
   ['Report tab with 1,000 tables', thousandTables, 'report', '.run-report .name'],
-])('%s', async (what, file, tab, content) => {
-  const job = await submit(cluster, file)
-  const { page } = await open()
-  await page.addInitScript(content => {
-    const look = () => {
-      if (!document.querySelector(content)) return requestAnimationFrame(look)
-      // The frame after this one is on screen.
-      requestAnimationFrame(() => requestAnimationFrame(() => performance.mark('drawn')))
+])(
+  '%s',
+  async (what, file, tab, content) => {
+    const job = await submit(cluster, file)
+    const { page } = await open()
+    await page.addInitScript(content => {
+      const look = () => {
+        if (!document.querySelector(content)) return requestAnimationFrame(look)
+        // The frame after this one is on screen.
+        requestAnimationFrame(() => requestAnimationFrame(() => performance.mark('drawn')))
+      }
+      look()
+    }, content)
+    const times: number[] = []
+    for (let i = 0; i < 6; i++) {
+      await page.goto('about:blank')
+      await visit(page, `/jobs/${job}#${tab}`)
+      await page.waitForFunction(() => performance.getEntriesByName('drawn').length)
+      const took = await page.evaluate(tab => {
+        const [drawn] = performance.getEntriesByName('drawn')
+        const data = performance
+          .getEntriesByType('resource')
+          .find(e => new URL(e.name).pathname.includes(`/${tab}`) && e.name.includes('/api/')) as PerformanceResourceTiming
+        return (drawn?.startTime ?? NaN) - data.responseEnd
+      }, tab)
+      if (i) times.push(took) // the first visit fills the browser's cache
     }
-    look()
-  }, content)
-  const times: number[] = []
-  for (let i = 0; i < 6; i++) {
-    await page.goto('about:blank')
-    await visit(page, `/jobs/${job}#${tab}`)
-    await page.waitForFunction(() => performance.getEntriesByName('drawn').length)
-    const took = await page.evaluate(tab => {
-      const [drawn] = performance.getEntriesByName('drawn')
-      const data = performance.getEntriesByType('resource').find(e => new URL(e.name).pathname.includes(`/${tab}`) && e.name.includes('/api/')) as PerformanceResourceTiming
-      return (drawn?.startTime ?? NaN) - data.responseEnd
-    }, tab)
-    if (i) times.push(took) // the first visit fills the browser's cache
-  }
-  tell(`${what}, after its data arrived`, `${ms(median(times))}, at most ${ms(Math.max(...times))}`)
-}, 300_000)
+    tell(`${what}, after its data arrived`, `${ms(median(times))}, at most ${ms(Math.max(...times))}`)
+  },
+  300_000,
+)
 
 test('Edit job with 1,000 tables', async () => {
   const tables = Array.from({ length: 1000 }, (_, i) => `t${1000 + i}`)
@@ -136,7 +142,10 @@ test('scrolling 5,000 jobs', async () => {
   await visit(page, '/jobs#runs')
   await scroll(page, 20) // loads all of them
   const frames = await scroll(page, 20)
-  tell('frames over 50 ms while scrolling through 5,000 jobs in 20 s', `${((100 * frames.filter(f => f > 50).length) / frames.length).toFixed(1)}% of ${frames.length}`)
+  tell(
+    'frames over 50 ms while scrolling through 5,000 jobs in 20 s',
+    `${((100 * frames.filter(f => f > 50).length) / frames.length).toFixed(1)}% of ${frames.length}`,
+  )
 }, 300_000)
 
 async function cancelAll() {
@@ -152,7 +161,7 @@ function scroll(page: Page, seconds: number): Promise<number[]> {
     const frames: number[] = []
     const way = document.documentElement.scrollHeight - innerHeight
     const began = performance.now()
-    for (let before = began; ; ) {
+    for (let before = began; ;) {
       const now = await new Promise<number>(requestAnimationFrame)
       frames.push(now - before)
       before = now
@@ -175,7 +184,7 @@ test('100 open consoles', async () => {
     return (cpu(master.pid) - before) / 20
   }
   const job = await submit(cluster, talkative)
-  const pages = ['jobs', 'nodes', `job:${job}`, `job:${job},graph:${job}`] // the sidebar of each shows the overview's counts
+  const pages = ['jobs?sort=-started', 'nodes', `job:${job}`, `job:${job},graph:${job}`] // the sidebar of each shows the overview's counts
   const idle = await load()
   const all = new AbortController()
   for (let i = 0; i < 100; i++) {
@@ -194,6 +203,8 @@ test('100 open consoles', async () => {
 
 /** The CPU time that a process has used, in seconds. */
 function cpu(pid: number): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').replace(/^.*\) /, '').split(' ')
+  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
+    .replace(/^.*\) /, '')
+    .split(' ')
   return (Number(fields[11]) + Number(fields[12])) / 100
 }

@@ -8,10 +8,10 @@ import { type Connection, listen, streamNow, watchStream } from './stream'
 /** Milliseconds between requests while there is no event stream. */
 export const pollEvery = 5000
 
-export type Topic = 'overview' | 'jobs' | 'nodes' | `job:${string}` | `graph:${string}`
+export type Topic = 'overview' | 'jobs?sort=-started' | 'nodes' | `job:${string}` | `graph:${string}`
 type Data<T extends Topic> = T extends 'overview'
   ? Overview
-  : T extends 'jobs'
+  : T extends 'jobs?sort=-started'
     ? JobList
     : T extends 'nodes'
       ? Nodes
@@ -20,7 +20,8 @@ type Data<T extends Topic> = T extends 'overview'
         : Graph
 
 function operation(topic: Topic): [Get, object?] {
-  if (topic === 'overview' || topic === 'jobs' || topic === 'nodes') return [`/${topic}`]
+  if (topic === 'jobs?sort=-started') return ['/jobs', { params: { query: { sort: '-started' } } }]
+  if (topic === 'overview' || topic === 'nodes') return [`/${topic}`]
   const [kind, job] = topic.split(':') as ['job' | 'graph', string]
   return [kind === 'job' ? '/jobs/{job}' : '/jobs/{job}/graph', { params: { path: { job } } }]
 }

@@ -13,7 +13,7 @@ import { Bulk } from './bulk/Bulk'
 import { SelectionContext, useSelection } from './bulk/selection'
 import { useColumns } from './columns'
 import { Filter } from './Filter'
-import { useJobs } from './list'
+import { newestFirst, useJobs } from './list'
 import { useText } from './text'
 
 const states: JobState[] = ['running', 'waiting', 'failed', 'finished', 'canceled', 'savepoint']
@@ -56,8 +56,8 @@ export function Runs() {
             id={idOfRun}
             total={total}
             onView={onView}
-            sort={sort || 'status'}
-            onSort={by => change({ sort: by === 'status' ? '' : by })}
+            sort={sort || newestFirst}
+            onSort={by => change({ sort: by === newestFirst ? '' : by })}
             empty={
               filtered ? (
                 <Empty title={t('noMatches')}>

@@ -13,17 +13,20 @@ import { Progress } from './Progress'
 import { useText } from './text'
 import { shownState } from '../components/shownState'
 
+/** A run that waits, or that has failed in planning, has only the time of its submission. */
+const beganAt = (job: Job) => job.started_ms ?? job.submitted_ms
+
 function Duration({ job, format }: { job: Job; format: Formats }) {
-  if (job.started_ms == null) return null
-  return job.finished_ms == null ? <Age since={job.started_ms} /> : format.duration(job.finished_ms - job.started_ms)
+  if (job.finished_ms != null) return format.duration(job.finished_ms - beganAt(job))
+  return job.started_ms != null && <Age since={job.started_ms} />
 }
 
 function PickRun({ job }: { job: Job }) {
   const format = useFormat()
-  return <Pick id={job.job_id} label={`${job.job_name}, ${format.time(job.started_ms ?? job.submitted_ms)}`} />
+  return <Pick id={job.job_id} label={`${job.job_name}, ${format.time(beganAt(job))}`} />
 }
 
-/** The columns of the list. On phones a job takes two lines: name and rate, status and progress. */
+/** The columns of the list. On phones a job takes two lines: name, rate and start; status and details. */
 export function useColumns(): Column<Job>[] {
   const t = useText()
   const format = useFormat()
@@ -65,15 +68,15 @@ export function useColumns(): Column<Job>[] {
         bone: 56,
         cell: job => <span title={format.number(job.sink_rows)}>{format.compact(job.sink_rows)}</span>,
       },
-      { id: 'progress', title: t('progress'), className: 'pr', cell: job => <Progress job={job} /> },
+      { id: 'progress', title: t('details'), className: 'pr', cell: job => <Progress job={job} /> },
       {
         id: 'started',
         title: t('started'),
-        className: 'dim wide',
+        className: 'dim began',
         width: 112,
         sort: 'down',
         bone: 44,
-        cell: job => job.started_ms != null && <Time ms={job.started_ms} />,
+        cell: job => <Time ms={beganAt(job)} />,
       },
       { id: 'user', title: t('userHead'), className: 'dim wide3', width: 96, bone: 40, cell: job => <span translate="no">{job.submitted_by}</span> },
       {

@@ -27,7 +27,7 @@ export default {
   job: 'Job',
   rowsPerS: 'Rows/s',
   rowsWritten: 'Rows written',
-  progress: 'Progress',
+  details: 'Details',
   started: 'Started',
   userHead: 'User',
   duration: 'Duration',

@@ -9,14 +9,18 @@ const perPage = 200
 /** The event stream has this many jobs. */
 const streamed = 50
 
+/** The order of the list unless the user chooses another. */
+export const newestFirst = '-started'
+
 export type Filters = Record<'state' | 'q' | 'mode' | 'connector' | 'user' | 'since' | 'sort', string>
 
 /** The jobs that match, loaded as they are scrolled to. Their values change, but their order doesn't until refresh is called. */
 export function useJobs(filters: Filters) {
-  const query = Object.fromEntries(Object.entries(filters).filter(([, value]) => value))
-  const plain = !Object.keys(query).length
+  const given = Object.fromEntries(Object.entries(filters).filter(([, value]) => value))
+  const plain = !Object.keys(given).length
+  const query = { sort: newestFirst, ...given }
   const [shown, setShown] = useState(0) // the page on screen
-  const [beyond, setBeyond] = useState(false) // whether the stream lacks jobs on screen
+  const [lastRow, setLastRow] = useState(0) // on screen
 
   const list = useInfiniteQuery<JobList, Problem, { pages: JobList[]; pageParams: unknown[] }, unknown[], string>({
     queryKey: ['/jobs', 'list', query],
@@ -27,7 +31,9 @@ export function useJobs(filters: Filters) {
   const pages = list.data?.pages
 
   // New values: from the event stream where it has them, else of the page on screen.
-  const live = useLive('jobs')
+  const live = useLive(`jobs?sort=${newestFirst}`)
+  const newer = (live.data?.total ?? 0) - (pages?.[0]?.total ?? 0)
+  const beyond = lastRow + newer >= streamed // the stream lacks jobs on screen
   const polled = useGet(
     '/jobs',
     { params: { query: { ...query, limit: String(perPage), cursor: pages?.[shown - 1]?.next || undefined } } },
@@ -61,7 +67,7 @@ export function useJobs(filters: Filters) {
     refresh: () => void refetch(),
     onView: (first: number, last: number) => {
       setShown(Math.floor(first / perPage))
-      setBeyond(last > streamed)
+      setLastRow(last)
       if (list.hasNextPage && !list.isFetchingNextPage && last > (rows?.length ?? 0) - perPage / 2) void list.fetchNextPage()
     },
   }

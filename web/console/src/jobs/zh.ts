@@ -30,7 +30,7 @@ export default {
   job: '作业',
   rowsPerS: '条/秒',
   rowsWritten: '写入条数',
-  progress: '进度',
+  details: '详情',
   started: '开始时间',
   userHead: '用户',
   duration: '时长',
