@@ -9,6 +9,7 @@ import { Field } from '../components/Field'
 import { type Formats, useFormat } from '../i18n/format'
 import { session, useAccess } from '../shell/access'
 import { Unreachable } from '../shell/Unreachable'
+import { ownName } from './clusterName'
 import { Frame } from './Frame'
 import { useText } from './text'
 
@@ -57,7 +58,7 @@ export function Component() {
   return (
     <Frame title={t('signIn')}>
       <form className="login-box" onSubmit={e => void submit(e)}>
-        <h1>{t.rich('signInTo', { cluster: <span translate="no">{access.cluster}</span> })}</h1>
+        <h1>{t.rich('signInTo', { cluster: <span translate="no">{ownName(access.cluster) ?? 'Seikan'}</span> })}</h1>
         {session.ended && (
           <p className="dim" role="status">
             {t('expired')}
@@ -97,7 +98,16 @@ export function Component() {
             <p className="login-or">{t('orPassword')}</p>
           </>
         )}
-        <Field label={t('username')} name="name" autoComplete="username" autoCapitalize="none" spellCheck={false} required translate="no" autoFocus={!access.sign_on} />
+        <Field
+          label={t('username')}
+          name="name"
+          autoComplete="username"
+          autoCapitalize="none"
+          spellCheck={false}
+          required
+          translate="no"
+          autoFocus={!access.sign_on}
+        />
         <Field label={t('password')} name="password" type="password" autoComplete="current-password" required error={wrong && say(wrong, t, format)} />
         <button className={access.sign_on ? 'btn' : 'btn primary'} disabled={busy}>
           {t('signIn')}

@@ -8,6 +8,7 @@ import { Command } from '../components/Command'
 import { Field } from '../components/Field'
 import { useFormat } from '../i18n/format'
 import { LanguageSwitch } from '../shell/Preferences'
+import { ownName } from './clusterName'
 import { Frame } from './Frame'
 import { strength } from './password'
 import { Reach } from './Reach'
@@ -62,12 +63,14 @@ export function Component() {
       setBusy(false)
     }
   }
-  const cluster = <span translate="no">{link.data.cluster}</span>
+  const cluster = ownName(link.data.cluster) ?? 'Seikan'
   return (
-    <Frame title={t(invited ? 'welcome' : 'setUp', { cluster: link.data.cluster })} ownLanguage>
+    <Frame title={t(invited ? 'welcome' : 'setUp', { cluster })} ownLanguage>
       <form className="login-box" onSubmit={e => void submit(e)} noValidate>
-        <h1>{t.rich(invited ? 'welcome' : 'setUp', { cluster })}</h1>
-        <p className="dim">{invited ? t.rich('setPassword', { user: <b translate="no">{invited}</b> }) : t('firstAdmin', { time: format.time(link.data.expires_ms) })}</p>
+        <h1>{t.rich(invited ? 'welcome' : 'setUp', { cluster: <span translate="no">{cluster}</span> })}</h1>
+        <p className="dim">
+          {invited ? t.rich('setPassword', { user: <b translate="no">{invited}</b> }) : t('firstAdmin', { time: format.time(link.data.expires_ms) })}
+        </p>
         <div className="field">
           <span className="label" id="language">
             {t('language')}
