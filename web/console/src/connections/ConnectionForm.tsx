@@ -1,7 +1,7 @@
 import './connections.css'
 
 import { PlugZapIcon } from 'lucide-react'
-import { type MouseEvent, useState } from 'react'
+import { type MouseEvent, useEffect, useRef, useState } from 'react'
 
 import { useChange } from '../api/change'
 import { api, type ConnectionOutcome, type ConnectionView, Problem } from '../api/client'
@@ -47,6 +47,11 @@ export function ConnectionForm({ stored, close, saved }: Props) {
   const userOption = options.find(option => labelOf(plugin, option.key) === 'label_user')
   // A pasted URL may be that of another database than the chosen one.
   const system = (plugin === 'Jdbc' && serverSystemOf(typed.url ?? '')) || chosen
+
+  const results = useRef<HTMLDivElement>(null)
+  useEffect(() => {
+    if (test) results.current?.scrollIntoView({ block: 'nearest' }) // they follow the fields, which may fill the window
+  }, [test])
 
   const choose = (next: string) => {
     setChosen(next)
@@ -120,7 +125,7 @@ export function ConnectionForm({ stored, close, saved }: Props) {
           {t('moveJobs')}
         </label>
       )}
-      <div className="connection-test" role="status">
+      <div className="connection-test" role="status" ref={results}>
         {test && !test.outcome && t('testing')}
         {outcome && (
           <TestResults

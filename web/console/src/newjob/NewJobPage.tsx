@@ -2,6 +2,7 @@ import { useState } from 'react'
 import { Link, useNavigate, useSearchParams } from 'react-router'
 
 import type { Guided, JobFile } from '../api/client'
+import { useGet } from '../api/queries'
 import { Flow, FlowFooter } from '../components/Flow'
 import { useFormat } from '../i18n/format'
 import type { Trigger } from '../saved/Trigger'
@@ -10,6 +11,7 @@ import { edit } from '../submit/draft'
 import { useDrafted } from './draft'
 import { FileDrawer } from './FileDrawer'
 import { FileButton, ForOperators, NextButton, Steps } from './Frame'
+import { freeName } from './freeName'
 import { useLeaveGuard } from './leaving'
 import { RateField } from './RateField'
 import { ReviewStep } from './ReviewStep'
@@ -47,8 +49,9 @@ function useChoices() {
   const [upload, setUpload] = useState<Uploaded>()
   const [furthest, setFurthest] = useState<StepName>('source')
   const sourceName = upload?.name.replace(/\..*/, '') ?? choices.source
+  const { data: savedJobs } = useGet('/saved-jobs', undefined, { enabled: !!choices.source })
   const job: Guided = {
-    name: `${sourceName}-to-${choices.target}`,
+    name: freeName(`${sourceName}-to-${choices.target}`, savedJobs),
     source: '',
     target: '',
     tables: [],

@@ -45,6 +45,7 @@ export function ReviewStep({ job, rename, trigger, drafted, summary, back, openE
   const deleted = [...new Set(readiness?.targets.flatMap(target => target.deletes ?? []))]
   const ready = isReady(readiness, job.target) && !!job.name.trim() && !busy
   const ask = (start: boolean) => {
+    rename(job.name) // once the job is saved, another name would be proposed
     if (deleted.length > 0) setConfirming({ start })
     else void run(() => create(start))
   }
@@ -54,10 +55,10 @@ export function ReviewStep({ job, rename, trigger, drafted, summary, back, openE
         <div className="wizard-review">
           <div>
             <Field label={t('name')} required value={job.name} onChange={e => rename(e.target.value)} />
-            {summary}
             <Problems outcomes={outcomes.filter(outcome => outcome.level === 'failed')} drafted={drafted} />
             {readiness?.planned && <h2>{t('whenStarted')}</h2>}
             {readiness?.planned && <Effects job={job} readiness={readiness} keptRows={file?.kept_rows} />}
+            {summary}
           </div>
           <div className="panel wizard-file">
             <header>

@@ -1,4 +1,4 @@
-import { type ReactNode, useId } from 'react'
+import { type ReactNode, useId, useState } from 'react'
 
 import type { Guided } from '../../api/client'
 import { Field } from '../../components/Field'
@@ -23,13 +23,14 @@ interface Props {
 
 const policies = ['apply', 'ask', 'ignore'] as const
 
-/** What applies to all tables: the pattern of their target names, the policy for schema changes, and whether new ones join. */
+/** What applies to all tables. In a new job, the pattern of target names and the policy for schema changes are folded until they are changed. */
 export function JobFields({ job, change, tables, prefix, locked, isSaved, offersNewTables, children }: Props) {
   const t = useText()
   const id = useId()
   const policy = policies.find(name => name === (job.schema_changes || (isSaved ? '' : 'ask')))
   const namesLocked = locked.includes('table_names')
   const policyLocked = locked.includes('schema_changes')
+  const [startsOpen] = useState(isSaved || !!job.table_names || policy !== 'ask')
   const renamed = renamedAmongNew(job)
 
   const namesHint = () => {
@@ -41,37 +42,7 @@ export function JobFields({ job, change, tables, prefix, locked, isSaved, offers
   const policyHint = policy ? t(`${policy}_hint`) : t('noPolicy')
 
   return (
-    <div className="shape-fields">
-      <Field
-        label={t('names')}
-        className="input shape-code"
-        spellCheck={false}
-        placeholder={sameNames}
-        value={job.table_names ?? sameNames}
-        readOnly={namesLocked}
-        error={mergesTables(job) && t('namesInvalid')}
-        hint={!mergesTables(job) && namesHint()}
-        onChange={e => change({ table_names: e.target.value === sameNames ? undefined : e.target.value })}
-      />
-      <div className="field">
-        <span className="label" id={id}>
-          {t('policy')}
-        </span>
-        <div className="seg fill" role="group" aria-labelledby={id}>
-          {policies.map(name => (
-            <button
-              key={name}
-              type="button"
-              aria-pressed={name === policy}
-              disabled={policyLocked}
-              onClick={() => change({ schema_changes: name })}
-            >
-              {t(name)}
-            </button>
-          ))}
-        </div>
-        <span className="hint">{policyLocked ? t('locked') : policyHint}</span>
-      </div>
+    <div className="shape-options">
       {offersNewTables && (
         <div className="field">
           <label className="check">
@@ -83,6 +54,35 @@ export function JobFields({ job, change, tables, prefix, locked, isSaved, offers
         </div>
       )}
       {children}
+      <details className="shape-more" open={startsOpen}>
+        <summary>{t('namesAndPolicy')}</summary>
+        <div className="shape-fields">
+          <Field
+            label={t('names')}
+            className="input shape-code"
+            spellCheck={false}
+            placeholder={sameNames}
+            value={job.table_names ?? sameNames}
+            readOnly={namesLocked}
+            error={mergesTables(job) && t('namesInvalid')}
+            hint={!mergesTables(job) && namesHint()}
+            onChange={e => change({ table_names: e.target.value === sameNames ? undefined : e.target.value })}
+          />
+          <div className="field">
+            <span className="label" id={id}>
+              {t('policy')}
+            </span>
+            <div className="seg fill" role="group" aria-labelledby={id}>
+              {policies.map(name => (
+                <button key={name} type="button" aria-pressed={name === policy} disabled={policyLocked} onClick={() => change({ schema_changes: name })}>
+                  {t(name)}
+                </button>
+              ))}
+            </div>
+            <span className="hint">{policyLocked ? t('locked') : policyHint}</span>
+          </div>
+        </div>
+      </details>
     </div>
   )
 }

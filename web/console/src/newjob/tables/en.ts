@@ -18,6 +18,7 @@ export default {
   summaryWithRows_other: '{{chosen}} of {{count}} tables, about {{rows}} rows',
   blockedBy: '{{table}} can’t be read',
   invalidIn: 'Correct the error in {{table}}',
+  namesAndPolicy: 'Target names and schema changes',
   names: 'Target table names',
   namesHint: 'Add a prefix or suffix, such as crm_${table_name}',
   namesExample: '{{source}} is written to {{target}}',

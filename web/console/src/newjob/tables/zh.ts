@@ -19,6 +19,7 @@ export default {
   summaryWithRows_other: '已选 {{chosen}} 张表（共 {{count}} 张），约 {{rows}} 条',
   blockedBy: '无法读取 {{table}}',
   invalidIn: '请先更正 {{table}} 中的错误',
+  namesAndPolicy: '目标表命名与表结构变更',
   names: '目标表名',
   namesHint: '可添加前缀或后缀，如 crm_${table_name}',
   namesExample: '{{source}} 写入 {{target}}',
