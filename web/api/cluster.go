@@ -218,6 +218,10 @@ type Event struct {
 	Message  string            `json:"message,omitempty"` // in English
 	Attrs    map[string]string `json:"attrs,omitempty"`
 	Paused   bool              `json:"paused,omitempty"` // of job_failed: the run was only paused
+	// ErrorSummary is that of the run in job_failed, unless the job was restored since.
+	ErrorSummary string `json:"error_summary,omitempty"`
+
+	runID string // of job_failed
 }
 
 // Events are a page of events, the newest first.

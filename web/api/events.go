@@ -12,11 +12,25 @@ import (
 )
 
 // kindOfEvent is SQL for each value of the parameter type.
-var kindOfEvent = map[string]string{"jobs": "job_id <> ''", "nodes": "job_id = '' AND node_id <> ''", "access": "job_id = '' AND node_id = '' AND event_type NOT IN ('history_queried', 'job_previewed')", "queries": "event_type IN ('history_queried', 'job_previewed')"}
+var kindOfEvent = map[string]string{
+	"jobs":    "job_id <> ''",
+	"nodes":   "job_id = '' AND node_id <> ''",
+	"access":  "job_id = '' AND node_id = '' AND event_type NOT IN ('history_queried', 'job_previewed')",
+	"queries": "event_type IN ('history_queried', 'job_previewed')",
+	// What somebody has done, and no trigger, except for starting runs, reading and signing in.
+	"changes": `actor || client <> '' AND client NOT IN ('schedule', 'after', 'backfill', 'continuous', 'manual')
+		AND event_type NOT IN ('job_submitted', 'job_compared', 'job_previewed', 'connection_tested', 'history_queried', 'rejected_viewed',
+			'signed_in', 'sign_in_failed', 'sign_in_refused', 'join_token_presented')`,
+}
+
+// failuresOnce is SQL that leaves out the failed attempts in the five minutes before their run has failed. A run has recovered from
+// earlier ones. The signs keep SQLite on the index of the job.
+const failuresOnce = `(event_type <> 'task_failed' OR NOT EXISTS (SELECT 1 FROM events f WHERE f.job_id = events.job_id AND f.run_id = events.run_id
+	AND +f.event_type = 'job_failed' AND +f.event_ms < events.event_ms + 300000))`
 
 func (a *API) events(c *Call) error {
 	where, args := []string{"event_type <> 'job_status'"}, []any{}
-	kind, err := oneOf(c, "type", "jobs", "nodes", "access", "queries")
+	kind, err := oneOf(c, "type", "jobs", "nodes", "access", "queries", "changes")
 	if err != nil {
 		return err
 	}
@@ -29,6 +43,13 @@ func (a *API) events(c *Call) error {
 	}
 	if severity != "" {
 		where = append(where, "severity <> 'info'")
+	}
+	failures, err := oneOf(c, "failures", "once")
+	if err != nil {
+		return err
+	}
+	if failures != "" {
+		where = append(where, failuresOnce)
 	}
 	since, err := span(c, "since", 0)
 	if err != nil {
@@ -82,7 +103,27 @@ func (a *API) events(c *Call) error {
 		last := out.Events[p.limit-1]
 		out.Next = rowCursor{Sort: "events", At: last.AtMS, ID: last.EventID}.cursor()
 	}
+	if err := a.addErrorSummaries(c.ctx(), out.Events); err != nil {
+		return err
+	}
 	return c.answer(out)
+}
+
+// addErrorSummaries sets Event.ErrorSummary.
+func (a *API) addErrorSummaries(ctx context.Context, events []Event) error {
+	var ids []string
+	for _, e := range events {
+		if e.runID != "" {
+			ids = append(ids, e.JobID)
+		}
+	}
+	ended, err := a.readOutcomes(ctx, ids)
+	for i, e := range events {
+		if run := ended[e.JobID]; run != nil && e.runID == fmt.Sprintf("%s-%d", run.row.ID, run.row.RunNo) {
+			events[i].ErrorSummary = run.job.ErrorSummary
+		}
+	}
+	return err
 }
 
 // eventsWhere returns the newest events for which a condition holds.
@@ -117,6 +158,7 @@ func (a *API) eventsWhere(ctx context.Context, limit int, where string, args ...
 				return err
 			}
 			e.Paused = paused
+			e.runID = runID
 		}
 		out = append(out, e)
 		return nil

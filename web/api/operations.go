@@ -53,7 +53,9 @@ var (
 	GetNodeLogs    = Operation{Summary: "Shows a node's log.", Query: logQuery, Answer: Logs{}, Do: (*API).nodeLogs}
 	GetNodeConfig  = Operation{Summary: "Shows a node's configuration, secrets hidden.", Answer: NodeConfig{}, Do: (*API).nodeConfig}
 	ListEvents     = Operation{Summary: "Lists what happened and who did what.", Query: append([]Parameter{
-		{"type", "`jobs`, `nodes`, `access` or `queries`."}, {"since", "How far back, such as `1h`, `24h` or `30d`."},
+		{"type", "`jobs`, `nodes`, `access`, `queries`, or `changes`: what users have done, except for starting runs, reading and signing in."},
+		{"failures", "`once`: without the `task_failed` events in the five minutes before `job_failed` of their run."},
+		{"since", "How far back, such as `1h`, `24h` or `30d`."},
 		{"severity", "`warning`: problems only."}, {"q", "Part of the text, of a name or of an address."}}, paging...),
 		Answer: Events{}, Do: (*API).events}
 	SearchAll = Operation{Summary: "Searches jobs, nodes, tables, connectors with their options, and the manual.",

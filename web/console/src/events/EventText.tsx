@@ -40,7 +40,7 @@ export function EventText({ event }: { event: Event }) {
         {node}
       </Link>
     ),
-    message: type.startsWith('alert_') ? withKind(message) : message,
+    message: type.startsWith('alert_') ? withKind(message) : event.error_summary || message,
     sql: <code translate="no">{attrs.sql?.replace(/\s+/g, ' ').slice(0, sqlShown)}</code>,
   }
   const key = sentenceOf(event)
@@ -53,7 +53,7 @@ export function EventLine({ event }: { event: Event }) {
   return (
     <span className={className}>
       {createElement(event.paused ? CirclePauseIcon : iconOf(event.event_type), { className: 'i', 'aria-hidden': true })}
-      <span>
+      <span title={event.error_summary && event.message}>
         <EventText event={event} />
       </span>
     </span>

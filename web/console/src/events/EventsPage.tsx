@@ -25,10 +25,19 @@ export function Component() {
       <div className="filters">
         <div className="search">
           <SearchIcon className="i" aria-hidden />
-          <input className="input" type="search" placeholder={t('searchHint')} aria-label={t('searchEvents')} value={filters.q} onChange={e => change({ q: e.target.value })} data-search />
+          <input
+            className="input"
+            type="search"
+            placeholder={t('searchHint')}
+            aria-label={t('searchEvents')}
+            value={filters.q}
+            onChange={e => change({ q: e.target.value })}
+            data-search
+          />
         </div>
         <select className="input auto" aria-label={t('type')} value={filters.type} onChange={e => change({ type: e.target.value })}>
           <option value="">{t('allTypes')}</option>
+          <option value="changes">{t('changes')}</option>
           <option value="jobs">{t('jobs')}</option>
           <option value="nodes">{t('nodes')}</option>
           <option value="access">{t('access')}</option>

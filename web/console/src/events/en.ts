@@ -5,6 +5,7 @@ export default {
   searchEvents: 'Search events',
   type: 'Type',
   allTypes: 'All types',
+  changes: 'Changes',
   jobs: 'Jobs',
   nodes: 'Nodes',
   access: 'Access',
@@ -46,6 +47,10 @@ export default {
   // Events, by type. "by" is who did it.
   job_submitted_by: '{{actor}} submitted {{job}}',
   job_submitted: '{{job}} was submitted',
+  job_submitted_schedule: '{{job}} was submitted by schedule',
+  job_submitted_after: '{{job}} was submitted after another job',
+  job_submitted_backfill: '{{job}} was submitted by backfill',
+  job_submitted_continuous: '{{job}} was submitted automatically',
   job_restored_by: '{{actor}} restored {{job}}',
   job_restored: '{{job}} was restored',
   restored: '{{job}} was restored {{message}}',

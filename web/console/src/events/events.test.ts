@@ -25,14 +25,21 @@ test('an event says who did it, if somebody did', () => {
   expect(sentenceOf({ event_type: 'of_a_newer_version' })).toBeUndefined()
 })
 
+test('what a trigger has done is not put down to the owner of the job', () => {
+  expect(sentenceOf({ event_type: 'job_submitted', actor: 'admin', client: 'schedule' })).toBe('job_submitted_schedule')
+  expect(sentenceOf({ event_type: 'job_restored', actor: 'admin', client: 'continuous' })).toBe('job_restored')
+  expect(sentenceOf({ event_type: 'job_submitted', actor: 'admin', client: 'console' })).toBe('job_submitted_by')
+})
+
 test('without a time range, the last day is shown', () => {
-  expect(queryOf({ q: '', since: '', type: 'jobs' })).toEqual({ since: '24h', type: 'jobs' })
-  expect(queryOf({ since: 'all' })).toEqual({})
+  expect(queryOf({ q: '', since: '', type: 'jobs' })).toEqual({ since: '24h', type: 'jobs', failures: 'once' })
+  expect(queryOf({ since: 'all' })).toEqual({ failures: 'once' })
 })
 
 test('events that are newer than the list are counted', () => {
   const events = ['5', '4', '3'].map(event_id => ({ event_id }))
   expect([countNew(events, events), countNew(events, events.slice(2)), countNew(events, []), countNew(events)]).toEqual([0, 2, 3, 0])
+  expect(countNew(events, [{ event_id: 'gone' }, ...events.slice(1)])).toBe(1)
 })
 
 const go = (file: string) => readFileSync(join(import.meta.dirname, '../../../..', file), 'utf8')

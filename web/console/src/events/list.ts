@@ -35,9 +35,10 @@ export function useEventList(query: Query) {
   }
 }
 
-/** How many events are newer than the first one of the list. */
+/** How many events are newer than those of the list. Its first ones may be gone, because a run has failed since. */
 export function countNew(newest: { event_id: string }[], shown?: { event_id: string }[]): number {
   if (!shown) return 0
-  const at = newest.findIndex(e => e.event_id === shown[0]?.event_id)
+  const known = new Set(shown.map(e => e.event_id))
+  const at = newest.findIndex(e => known.has(e.event_id))
   return at < 0 ? newest.length : at
 }

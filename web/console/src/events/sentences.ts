@@ -1,14 +1,19 @@
 import type { Event } from '../api/client'
 import en from './en'
 
+/** The clients that stand for the trigger of a saved job. Their actor is the job's owner, who has done nothing. */
+export const triggers = ['schedule', 'after', 'backfill', 'continuous', 'manual']
+
 /** The key of an event's sentence; undefined if its type is unknown. */
 export function sentenceOf({
   event_type: type,
   actor,
+  client = '',
   message,
   attrs,
   paused,
-}: Pick<Event, 'event_type' | 'actor' | 'message' | 'attrs' | 'paused'>): string | undefined {
+}: Pick<Event, 'event_type' | 'actor' | 'client' | 'message' | 'attrs' | 'paused'>): string | undefined {
+  const byTrigger = triggers.includes(client)
   const wanted = [
     type === 'node_offline' && Number(attrs?.count) > 0 && 'node_offline_moved',
     paused && 'job_suspended',
@@ -20,7 +25,8 @@ export function sentenceOf({
     type === 'history_queried' && actor && attrs?.error && 'history_queried_failed',
     type === 'cursors_reset' && actor && attrs?.table && 'cursors_reset_table',
     /groups?_changed$/.test(type) && !attrs?.group && `${type}_none`,
-    actor && `${type}_by`,
+    byTrigger && `${type}_${client}`,
+    actor && !byTrigger && `${type}_by`,
     type,
   ]
   return wanted.find((key): key is string => !!key && (key in en || `${key}_other` in en))

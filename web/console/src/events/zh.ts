@@ -8,6 +8,7 @@ export default {
   searchEvents: '搜索事件',
   type: '类型',
   allTypes: '全部类型',
+  changes: '变更',
   jobs: '作业',
   nodes: '节点',
   access: '登录与授权',
@@ -45,6 +46,10 @@ export default {
 
   job_submitted_by: '{{actor}} 提交了作业 {{job}}',
   job_submitted: '作业 {{job}} 已提交',
+  job_submitted_schedule: '作业 {{job}} 由定时调度提交',
+  job_submitted_after: '作业 {{job}} 在上游作业完成后提交',
+  job_submitted_backfill: '作业 {{job}} 由补数提交',
+  job_submitted_continuous: '作业 {{job}} 已自动提交',
   job_restored_by: '{{actor}} 恢复了作业 {{job}}',
   job_restored: '作业 {{job}} 已恢复',
   restored: '作业 {{job}} 恢复后会重复写入数据：{{message}}',
