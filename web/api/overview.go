@@ -39,7 +39,7 @@ func (a *API) overview(c *Call) error {
 		f.hidden = c.hiddenJobs(f.saved)
 		events = eventCandidates
 	}
-	out.Events, err = a.eventsWhere(c.ctx(), events, "event_type NOT IN ('job_status', 'history_queried')")
+	out.Events, err = a.eventsWhere(c.ctx(), events, "event_type NOT IN ('job_status', 'history_queried') AND "+failuresOnce)
 	if err != nil {
 		a.log.Debug("the console shows no events", "error", err)
 		out.Events = []Event{}
