@@ -244,10 +244,15 @@ type killableRows struct {
 func (r *killableRows) Next(dest []driver.Value) error {
 	err := r.mysqlResult.Next(dest)
 	if err != nil {
-		r.ended = true
-		r.settle(err)
+		r.end(err)
 	}
 	return err
+}
+
+// end must follow the error that ends the rows, also io.EOF.
+func (r *killableRows) end(err error) {
+	r.ended = true
+	r.settle(err)
 }
 
 // Close reads the remaining rows itself, because the driver would ignore the context while it skips them.

@@ -21,7 +21,7 @@ func Appenders(target *jdbcurl.Target, schema *record.Schema, into *array.Record
 	out := make([]func(driver.Value) error, len(schema.Columns))
 	for i, column := range schema.Columns {
 		var err error
-		if out[i], err = (family{target: target}).reader(schema, column, into.Field(i)); err != nil {
+		if out[i], err = (family{target: target}).appender(schema, column, into.Field(i)); err != nil {
 			return nil, advice.Errorf("column %s: %w", advice.Column(column.Name), err)
 		}
 	}

@@ -108,10 +108,10 @@ func (r *mysqlReader) Guard(guard dialect.RowGuard) { *r.meter = rowMeter{guard:
 
 func (r *mysqlReader) Next() error {
 	if r.meter.received >= smallRow { // the values must not keep their buffer while the next row waits for room
-		clear(r.Row)
+		clear(r.texts)
 	}
 	r.meter.beginRow()
-	err := r.ValueReader.Next()
+	err := r.next()
 	if err != nil && r.meter.refused != nil { // the driver reports only an invalid connection
 		return r.meter.refused
 	}
@@ -124,7 +124,7 @@ func (r *mysqlReader) Next() error {
 func (r *mysqlReader) Close() error {
 	refused := r.meter.refused
 	*r.meter = rowMeter{}
-	if err := r.ValueReader.Close(); refused == nil { // after a refusal, the error only says that the connection is closed
+	if err := r.rows.Close(); refused == nil { // after a refusal, the error only says that the connection is closed
 		return err
 	}
 	return nil

@@ -58,17 +58,24 @@ func textForm(c record.Column) bool {
 	return kind == "decimal" || mysqlTypes[kind].Temporal()
 }
 
-// textFormReader drops the trailing zeros of a fraction, so that equal values have equal texts in columns of different scales.
-func textFormReader(b *array.StringBuilder, other func(driver.Value) error) func(driver.Value) error {
+// dropsZeros reports whether the texts of a STRING column are read without the trailing zeros of their fractions.
+func dropsZeros(c record.Column) bool { return textForm(c) || parseType(c.Source).kind == "time" }
+
+// withoutTrailingZeros gives equal values equal texts in columns of different scales.
+func withoutTrailingZeros(text []byte) []byte {
+	if bytes.IndexByte(text, '.') < 0 {
+		return text
+	}
+	return bytes.TrimSuffix(bytes.TrimRight(text, "0"), []byte("."))
+}
+
+func textFormAppender(b *array.StringBuilder, other func(driver.Value) error) func(driver.Value) error {
 	return func(v driver.Value) error {
 		text, ok := v.([]byte)
 		if !ok {
 			return other(v)
 		}
-		if bytes.IndexByte(text, '.') >= 0 {
-			text = bytes.TrimSuffix(bytes.TrimRight(text, "0"), []byte("."))
-		}
-		b.BinaryBuilder.Append(text)
+		b.BinaryBuilder.Append(withoutTrailingZeros(text))
 		return nil
 	}
 }

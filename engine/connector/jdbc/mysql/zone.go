@@ -45,18 +45,24 @@ func (c *mysqlConn) query(ctx context.Context, query string, args []driver.Named
 	if err != nil {
 		return nil, err
 	}
-	out := &utcRows{mysqlResult: rows.(mysqlResult), zone: c.zone}
-	if c.zone != nil {
-		for i := range rows.Columns() {
-			if out.ColumnTypeDatabaseTypeName(i) == "TIMESTAMP" {
-				out.columns = append(out.columns, i)
-			}
+	result := rows.(mysqlResult)
+	if columns := c.zonedColumns(result); len(columns) > 0 {
+		return &utcRows{mysqlResult: result, zone: c.zone, columns: columns}, nil
+	}
+	return result, nil
+}
+
+// zonedColumns returns the indexes of the columns whose texts need inUTC.
+func (c *mysqlConn) zonedColumns(rows mysqlResult) (columns []int) {
+	if c.zone == nil {
+		return nil
+	}
+	for i := range rows.Columns() {
+		if rows.ColumnTypeDatabaseTypeName(i) == "TIMESTAMP" {
+			columns = append(columns, i)
 		}
 	}
-	if len(out.columns) == 0 {
-		return out.mysqlResult, nil
-	}
-	return out, nil
+	return columns
 }
 
 // utcRows converts some columns from a zone to UTC.
@@ -71,16 +77,23 @@ func (r *utcRows) Next(dest []driver.Value) error {
 		return err
 	}
 	for _, i := range r.columns {
-		text, _ := dest[i].([]byte)
-		if len(text) < len(time.DateTime) {
-			continue
-		}
-		// The zero date has no zone. The fraction of a second stays as it is.
-		if at, err := time.ParseInLocation(time.DateTime, string(text[:len(time.DateTime)]), r.zone); err == nil {
-			dest[i] = append(at.UTC().AppendFormat(make([]byte, 0, len(text)), time.DateTime), text[len(time.DateTime):]...)
+		if text, ok := dest[i].([]byte); ok {
+			dest[i] = inUTC(text, r.zone)
 		}
 	}
 	return nil
+}
+
+// inUTC converts the text of a TIMESTAMP from a zone. The fraction of a second stays as it is.
+func inUTC(text []byte, zone *time.Location) []byte {
+	if len(text) < len(time.DateTime) {
+		return text
+	}
+	at, err := time.ParseInLocation(time.DateTime, string(text[:len(time.DateTime)]), zone)
+	if err != nil { // the zero date has no zone
+		return text
+	}
+	return append(at.UTC().AppendFormat(make([]byte, 0, len(text)), time.DateTime), text[len(time.DateTime):]...)
 }
 
 // utcArgument stands for a value that query has returned, in a session that is not in UTC. CONVERT_TZ makes null of the zero date.
