@@ -1,10 +1,13 @@
 package pgsql
 
 import (
+	"context"
+	"database/sql"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"seikan/db/query"
 )
@@ -105,6 +108,9 @@ func (g grouping) check(n *node, inSubquery bool) {
 	if isAggregate(n) && (!inSubquery || !g.readsOtherRelations(n)) {
 		return
 	}
+	if n.kind == call && isUnknownFunction(n.op) { // it may be meant as an aggregate, and SQLite reports that it does not exist
+		return
+	}
 	if n.kind == name && n.column != nil && n.column.of != nil && g.relations[n.column.of] {
 		g.refuse(n, strings.TrimPrefix(n.column.of.alias+"."+n.column.name, "."))
 	}
@@ -128,6 +134,29 @@ func (g grouping) refuse(n *node, column string) {
 	message := "column " + quote(column) + " must appear in the GROUP BY clause or be used in an aggregate function"
 	panic(syntaxError{&query.Error{Code: query.BadSQL, SQLState: "42803", Message: message, Offset: g.tokens[n.from].at}})
 }
+
+// isUnknownFunction reports whether neither the dialect nor SQLite has a function.
+func isUnknownFunction(name string) bool {
+	if _, isOurs := functions[name]; isOurs || strings.HasPrefix(name, "pg_") {
+		return false
+	}
+	builtIn := sqliteFunctions()
+	return len(builtIn) > 0 && !builtIn[strings.ToLower(name)]
+}
+
+// sqliteFunctions returns the names of SQLite's functions, or none if it cannot list them.
+var sqliteFunctions = sync.OnceValue(func() map[string]bool {
+	memory, err := sql.Open("sqlite", ":memory:")
+	if err != nil {
+		return nil
+	}
+	defer func() { _ = memory.Close() }() // nothing is written
+	var names string
+	if memory.QueryRowContext(context.Background(), "SELECT group_concat(name, ' ') FROM pragma_function_list").Scan(&names) != nil {
+		return nil
+	}
+	return words(names)
+})
 
 func isAggregate(n *node) bool {
 	if n.kind != call || !aggregateNames[n.op] || n.windowed {

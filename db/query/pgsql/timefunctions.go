@@ -218,7 +218,7 @@ next:
 
 func timeToChar(t time.Time, format string) string {
 	var out strings.Builder
-	plain := false // names are not filled up with spaces
+	plain := false // names are not filled up with spaces, nor weeks with zeros
 next:
 	for i := 0; i < len(format); {
 		rest := format[i:]
@@ -232,15 +232,9 @@ next:
 			i, plain = i+2, true
 			continue
 		}
-		for unit, value := range map[string]int{"IYYY": year(t), "IW": week(t), "ID": (int(t.Weekday())+6)%7 + 1, "Q": (int(t.Month()) + 2) / 3, "D": int(t.Weekday()) + 1} {
-			if strings.HasPrefix(rest, unit) && (unit != "D" || !beginsLongerDayPattern(rest)) {
-				fmt.Fprintf(&out, "%0*d", len(unit)/2, value)
-				i += len(unit)
-				continue next
-			}
-		}
 		for _, part := range charParts {
-			if strings.HasPrefix(rest, part[0]) {
+			isNumber := strings.ContainsAny(part[1], "0123456789")
+			if strings.HasPrefix(rest, part[0]) || (isNumber && strings.HasPrefix(rest, strings.ToLower(part[0]))) {
 				text := strings.TrimPrefix(t.Format(part[1]), ".")
 				switch part[0] {
 				case strings.ToUpper(part[0]):
@@ -257,19 +251,38 @@ next:
 				continue next
 			}
 		}
+		for _, part := range calendarParts(t) {
+			if strings.HasPrefix(rest, part.pattern) || strings.HasPrefix(rest, strings.ToLower(part.pattern)) {
+				if plain {
+					part.digits = 1
+				}
+				plain = false
+				fmt.Fprintf(&out, "%0*d", part.digits, part.value)
+				i += len(part.pattern)
+				continue next
+			}
+		}
 		out.WriteByte(rest[0])
 		i++
 	}
 	return out.String()
 }
 
-func year(t time.Time) int {
-	y, _ := t.ISOWeek()
-	return y
+// calendarPart is a number of a format for which Go has no layout.
+type calendarPart struct {
+	pattern       string
+	value, digits int
 }
-func week(t time.Time) int {
-	_, w := t.ISOWeek()
-	return w
+
+// calendarParts returns the weeks, weekdays and quarter of a time, the longest patterns first.
+func calendarParts(t time.Time) []calendarPart {
+	year, week := t.ISOWeek()
+	weekday := (int(t.Weekday())+6)%7 + 1
+	return []calendarPart{
+		{"IYYY", year, 4}, {"IDDD", (week-1)*7 + weekday, 3}, {"IYY", year % 1000, 3}, {"IY", year % 100, 2}, {"IW", week, 2}, {"ID", weekday, 1},
+		{"I", year % 10, 1}, {"WW", (t.YearDay() + 6) / 7, 2}, {"W", (t.Day() + 6) / 7, 1}, {"Q", (int(t.Month()) + 2) / 3, 1},
+		{"D", int(t.Weekday()) + 1, 1},
+	}
 }
 
 // numberToChar writes a number in a format such as FM999,990.00.
@@ -302,14 +315,4 @@ func numberToChar(n float64, format string) string {
 		return digits
 	}
 	return strings.Repeat(" ", max(0, len(format)+1-len(digits))) + digits
-}
-
-// beginsLongerDayPattern reports whether the D that begins a format is only the first letter of a pattern.
-func beginsLongerDayPattern(format string) bool {
-	for _, pattern := range []string{"DD", "DY", "DAY", "Day", "Dy"} {
-		if strings.HasPrefix(format, pattern) {
-			return true
-		}
-	}
-	return false
 }

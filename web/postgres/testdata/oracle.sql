@@ -38,3 +38,5 @@ SELECT d FROM generate_series(timestamp '2026-01-01', timestamp '2026-04-01', '1
 SELECT status != 'FAILED', count(*) FROM job_runs GROUP BY status <> 'FAILED' ORDER BY 1
 SELECT 1; SHOW timezone
 SELECT 1; SET TIME ZONE -3.5; SHOW timezone
+SELECT to_char(w, 'IYYY-IW-ID IDDD IYY IY I WW W Q D FMIW FMWW IW'), to_char(w, 'iyyy"-W"iw yyyy-ww') FROM generate_series(timestamptz '2020-12-27 23:30Z', timestamptz '2028-01-20Z', interval '11 days') AS w
+SELECT to_char(w, 'IYYY-IW YYYY-WW DDD Dy Day DD HH24:MI') FROM generate_series(timestamptz '2026-12-26 23:30Z', timestamptz '2027-01-12Z', interval '1 day') AS w
