@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"seikan/db/views"
@@ -14,8 +15,11 @@ func viewsPage() string {
 		"[Query job history with SQL](../sql.md) explains how to use them. `.schema VIEW` in `seikan sql` and the view schema_docs have the same text.\n\n" +
 		"| View | |\n|---|---|\n")
 	all := views.Describe()
-	for _, v := range all {
-		fmt.Fprintf(&b, "| [%s](#%s) | %s |\n", v.Name, v.Name, cell(v.Doc))
+	for _, group := range views.Groups() {
+		for _, name := range group.Views {
+			v := all[slices.IndexFunc(all, func(v views.Description) bool { return v.Name == name })]
+			fmt.Fprintf(&b, "| [%s](#%s) | %s |\n", v.Name, v.Name, cell(v.Doc))
+		}
 	}
 	for _, v := range all {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n\n| Column | Type | |\n|---|---|---|\n", v.Name, v.Doc)

@@ -47,7 +47,7 @@ func startScheduled(ctx context.Context, t *terminal, name string, due bool) err
 		return fmt.Errorf("read the schedule of %s: %w", name, err)
 	}
 	said := &stderrTail{}
-	code, err := run.run(ctx, t, s, times, said)
+	code, err := run.run(state.WithPlannedStart(ctx, s), t, s, times, said)
 	if err != nil {
 		fmt.Fprintln(io.MultiWriter(t.err, said), "error:", err)
 		code = exitFailed
@@ -56,6 +56,7 @@ func startScheduled(ctx context.Context, t *terminal, name string, due bool) err
 	if code == exitRunning && due {  // somebody has started the job by hand
 		return withSchedules(ctx, t, func(jobs *state.Jobs) error {
 			_, err := jobs.ChangeSavedJob(ctx, name, func(s *state.SavedJob) error {
+				s.Step.SkipOne(state.SkipStillRunning, s.Started)
 				s.Started = before.Started
 				s.JobID = before.JobID
 				s.Problem = before.Problem
@@ -187,6 +188,9 @@ func endStart(ctx context.Context, t *terminal, jobs *state.Jobs, s state.SavedJ
 			return nil // another start has begun
 		}
 		n.Problem, n.Skipped = problem, n.Skipped+int64(skipped)
+		if !n.Paused {
+			schedule.SkipUntil(n, times, now, state.SkipStillRunning)
+		}
 		if last := times.Last(now).UTC(); last.After(n.Done) {
 			n.Done = last
 		}

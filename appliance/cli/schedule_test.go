@@ -106,6 +106,9 @@ func TestMissedStartsOfAScheduleHappenOnce(t *testing.T) {
 	if files := s.files("out"); len(files) != 1 || !strings.Contains(files[0], planned) {
 		t.Errorf("%q, not one file of %s", files, planned)
 	}
+	const starts = "SELECT date(planned_at) || ' after ' || start_count || ' ' || reason FROM job_runs JOIN skipped_starts USING (job_key)"
+	query := testbed.Command(t, s.state, "sql", "-c", starts)
+	s.begin(query).wait().check(t, 0, []string{planned + " after 2 missed"}, nil)
 	s.run("pause", "nightly.conf").check(t, 0, []string{"job nightly is paused"}, nil)
 	if all := s.list(); len(all) != 1 || all[0].Status != "FINISHED" || !all[0].Paused {
 		t.Errorf("%+v", all)

@@ -172,14 +172,7 @@ func graphOf(s *master.PlanSummary) *views.Graph {
 		g.Vertices = append(g.Vertices, views.Vertex{ID: id, Pipeline: v.Pipeline(), Kind: v.Type, Plugin: v.Plugin(), Name: v.Name,
 			Parallelism: parallelism[v.Pipeline()], Tables: v.TablePaths})
 	}
-	table := func(s plan.System, path, name string) views.Table {
-		return views.Table{Path: path, Plugin: s.Plugin, Connection: s.Connection, System: s.Address, Name: name}
-	}
-	for _, f := range s.Flows {
-		for _, r := range f.Routes {
-			g.Routes = append(g.Routes, views.Route{Source: table(f.From, r.Read, r.Source), Target: table(f.To, r.Wrote, r.Target)})
-		}
-	}
+	g.Routes = routesOf(s.Flows)
 	for _, edges := range dag.PipelineEdges {
 		for _, e := range edges {
 			from, _ := strconv.ParseInt(e.Input, 10, 64)
@@ -188,6 +181,18 @@ func graphOf(s *master.PlanSummary) *views.Graph {
 		}
 	}
 	return g
+}
+
+func routesOf(flows []plan.Flow) (routes []views.Route) {
+	table := func(s plan.System, path, name string) views.Table {
+		return views.Table{Path: path, Plugin: s.Plugin, Connection: s.Connection, System: s.Address, Name: name}
+	}
+	for _, f := range flows {
+		for _, r := range f.Routes {
+			routes = append(routes, views.Route{Source: table(f.From, r.Read, r.Source), Target: table(f.To, r.Wrote, r.Target)})
+		}
+	}
+	return routes
 }
 
 func pipelineOf(p state.Pipeline) views.Pipeline {

@@ -83,12 +83,18 @@ func addEvent(b *views.Batch, e state.Event, number int64) {
 			out.Client = d.Client
 			out.ClientIP = d.Address
 			out.Node = d.Node
+			out.PlannedMS = d.PlannedMS
 			d.Actor, d.Node = state.Actor{}, ""
 			if rest, err := json.Marshal(d); err == nil {
 				out.Attrs = string(rest)
 			}
 		}
 		out.Type = e.Message
+		if out.Type == state.StartSkipped {
+			out.Severity = "warning"
+			b.Skips = append(b.Skips, views.Skip{N: number, AtMS: out.AtMS, JobKey: d.Schedule, Reason: d.Reason, Starts: int64(d.Count),
+				FirstMS: d.PlannedMS, LastMS: d.LastPlannedMS})
+		}
 		if out.Type == state.SignInFailed || out.Type == state.SignInRefused {
 			out.Severity = "warning"
 		}
@@ -153,6 +159,7 @@ func exceptionOf(e state.Event, n int64) views.Exception {
 	case strings.HasPrefix(x.Code, "CFG-"):
 		x.Class = "configuration"
 	}
+	x.Cause = views.Cause{Code: d.Cause.Code, Side: d.Cause.Side, Connection: d.Cause.Connection, Table: d.Cause.Table}
 	x.Fingerprint = views.Fingerprint(x.RootCause)
 	return x
 }

@@ -30,6 +30,7 @@ type copiedLists struct {
 	event int64 // the newest one when they were read
 	seq   int64 // the newest write then
 	read  time.Time
+	saved savedVersions // whose routes were copied
 }
 
 // listsPause returns the time between two reads of the lists.
@@ -57,24 +58,28 @@ func (c *Copy) copyLists(ctx context.Context) error {
 	if pause := c.listsPause(); pause > 0 && now.Sub(c.lists.read) < pause {
 		return nil
 	}
-	rows, err := readLists(ctx, c.Jobs, now)
+	versions, err := c.Jobs.JobVersions(ctx, "")
 	if err != nil {
+		return fmt.Errorf("copy the history: %w", err)
+	}
+	rows, listsErr := readLists(ctx, c.Jobs, versions, now)
+	routes, saved, routesErr := changedRoutes(ctx, c.Jobs, versions, c.lists.saved)
+	if err := errors.Join(listsErr, routesErr); err != nil {
 		return fmt.Errorf("copy the history: %w", err)
 	}
 	changed := maps.Clone(rows)
 	maps.DeleteFunc(changed, func(l views.List, now [][]any) bool { return reflect.DeepEqual(now, c.lists.rows[l]) })
-	if len(changed) > 0 {
-		if err := c.To.Put(ctx, views.Batch{Lists: changed}); err != nil {
+	if len(changed)+len(routes) > 0 {
+		if err := c.To.Put(ctx, views.Batch{Lists: changed, SavedRoutes: routes}); err != nil {
 			return err
 		}
 	}
-	c.lists = copiedLists{rows, c.event, c.seq, now}
+	c.lists = copiedLists{rows, c.event, c.seq, now, saved}
 	return nil
 }
 
-func readLists(ctx context.Context, jobs *state.Jobs, now time.Time) (map[views.List][][]any, error) {
+func readLists(ctx context.Context, jobs *state.Jobs, versions []state.JobVersion, now time.Time) (map[views.List][][]any, error) {
 	all, jobsErr := savedjob.List(ctx, jobs, now)
-	versions, versionsErr := jobs.JobVersions(ctx, "")
 	cleanups, cleanupsErr := jobs.Cleanups(ctx)
 	connections, connectionsErr := connection.List(ctx, jobs)
 	channels, channelsErr := jobs.AlertChannels(ctx)
@@ -97,7 +102,7 @@ func readLists(ctx context.Context, jobs *state.Jobs, now time.Time) (map[views.
 		views.Alerts: rowsOf(alerts, func(a state.Alert) []any {
 			return []any{a.ID, a.Rule, a.Kind, a.Subject, a.JobID, a.Cause, a.FiredMS, a.ResolvedMS}
 		}),
-	}, errors.Join(jobsErr, versionsErr, cleanupsErr, connectionsErr, channelsErr, rulesErr, alertsErr)
+	}, errors.Join(jobsErr, cleanupsErr, connectionsErr, channelsErr, rulesErr, alertsErr)
 }
 
 // settingsRow returns the row of a job in views.SavedSettings.

@@ -128,13 +128,16 @@ type AuditDetail struct {
 	Count int    `json:"count,omitempty"`
 	// Group is the new group of a connection or a job, or the new groups of a user; empty: none.
 	Group string `json:"group,omitempty"`
-	// Provider is oidc or ldap in events of single sign-on. Reason is the code of a refusal or revocation.
+	// Provider is oidc or ldap in events of single sign-on. Reason is the code of a refusal or revocation, or a SkipReason.
 	Provider string `json:"provider,omitempty"`
 	Reason   string `json:"reason,omitempty"`
 	// Schedule is the name of the saved job.
 	Schedule string `json:"schedule,omitempty"`
 	// Parameters are the values with which a run of a saved job was submitted.
 	Parameters Parameters `json:"parameters,omitempty"`
+	// PlannedMS is when a start was due. Of several skipped starts, it is the first, and LastPlannedMS the last.
+	PlannedMS     int64 `json:"planned_ms,omitempty"`
+	LastPlannedMS int64 `json:"last_planned_ms,omitempty"`
 	// Table is the table of a resync, which deletes rows from the target tables in Prunes.
 	Table  string `json:"table,omitempty"`
 	Prunes string `json:"prunes,omitempty"`
@@ -166,15 +169,6 @@ func (j *Jobs) auditOf(ctx context.Context, action, jobID string) []db.Statement
 		return nil
 	}
 	return []db.Statement{j.audit(action, jobID, AuditDetail{Actor: by})}
-}
-
-// auditOfSubmit returns the event of a new job with its parameters, if ctx has an actor.
-func (j *Jobs) auditOfSubmit(ctx context.Context, s Submit) []db.Statement {
-	by, known := ActorOf(ctx)
-	if !known {
-		return nil
-	}
-	return []db.Statement{j.audit(JobSubmitted, s.ID, AuditDetail{Actor: by, Parameters: s.Parameters})}
 }
 
 func (j *Jobs) audit(action, jobID string, d AuditDetail) db.Statement {

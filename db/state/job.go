@@ -152,7 +152,7 @@ func (j *Jobs) creation(ctx context.Context, s Submit, op string) ([]db.Statemen
 	if s.Node != "" {
 		out = append(out, db.S("UPDATE job SET submit_node = ? WHERE id = ?", s.Node, s.ID))
 	}
-	out = append(out, j.auditOfSubmit(ctx, s)...)
+	out = append(out, j.auditOfStart(ctx, JobSubmitted, s.ID, s.Parameters)...)
 	out = append(out, keepSource(s)...)
 	out = append(out, j.keepGroup(ctx, s)...)
 	if s.Approval != "" {

@@ -219,7 +219,7 @@ func (j *Jobs) restart(ctx context.Context, s Submit, op string) (d decision[str
 			s.Name, s.Mode, string(Initializing), string(WantRun), runID, restoredFrom, s.Text, s.TextFormat,
 			j.now().UnixMilli(), s.Owner, j.epoch, op, op, s.ID),
 		j.statusEvent(s.ID, Initializing, ""))
-	d.statements = append(d.statements, j.auditOf(ctx, JobRestored, s.ID)...)
+	d.statements = append(d.statements, j.auditOfStart(ctx, JobRestored, s.ID, "")...)
 	d.statements = append(d.statements, back...)
 	switch {
 	case s.Repeats != "":

@@ -62,6 +62,8 @@ type SavedJob struct {
 	Change       PendingChange
 	storedChange PendingChange
 
+	Step Step
+
 	revision int64 // of the row
 }
 
@@ -229,6 +231,7 @@ func (j *Jobs) ChangeSavedJob(ctx context.Context, name string, change func(*Sav
 		}
 		j.notePause(ctx, old, &d.result)
 		d.statements = append(d.result.update(), j.auditOfBackfill(ctx, old, d.result)...)
+		d.statements = append(d.statements, j.skipEvents(d.result)...)
 		switch paused := d.result.Paused; {
 		case paused && !old.Paused:
 			d.statements = append(d.statements, j.auditOfSaved(ctx, old, SchedulePaused, JobPaused)...)
@@ -243,6 +246,10 @@ func (j *Jobs) ChangeSavedJob(ctx context.Context, name string, change func(*Sav
 // as CreateJob does. run may be nil. It returns ErrConflict if the saved job has changed since it was read, so a start happens once.
 // followers are modified jobs that run after s. They are stored in the same write, on the same condition.
 func (j *Jobs) AdvanceSavedJob(ctx context.Context, s SavedJob, run *Submit, followers ...SavedJob) error {
+	if run == nil {
+		s.refuseStep()
+	}
+	ctx = WithPlannedStart(ctx, s)
 	op := j.newID()
 	_, err := once(ctx, j, "start job "+s.Name, op, func() (d decision[struct{}], err error) {
 		var updates, events []db.Statement
@@ -253,6 +260,7 @@ func (j *Jobs) AdvanceSavedJob(ctx context.Context, s SavedJob, run *Submit, fol
 			}
 			updates = append(updates, next.update()...)
 			events = append(events, j.returnEvent(stored, next)...)
+			events = append(events, j.skipEvents(next)...)
 		}
 		// The last run may be known only by the ID in this row, or only from the row that the restore overwrites.
 		if run != nil && (run.Name != s.Name || run.RestoredFrom != "") {

@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"strings"
 	"time"
@@ -26,6 +27,20 @@ func (j *Jobs) JobVersions(ctx context.Context, name string) ([]JobVersion, erro
 type NotedSubmit struct {
 	Submit
 	Note string `json:",omitempty"`
+	// Flows are the plan.Flow that the version had when it was saved. They are missing if it could not be planned then.
+	Flows json.RawMessage `json:",omitempty"`
+}
+
+// SavedFlows returns the NotedSubmit.Flows of the current version of some saved jobs, by name. Jobs without any are left out.
+func (j *Jobs) SavedFlows(ctx context.Context, names []string) (map[string]string, error) {
+	rows, err := j.query(ctx, `SELECT name, iif(json_valid(job_json), job_json ->> 'Flows', NULL) AS flows FROM schedule
+		WHERE name IN (SELECT value FROM json_each(?)) AND flows IS NOT NULL`, detailOf(names))
+	byName := map[string]string{}
+	for _, r := range rows {
+		name := r.text()
+		byName[name] = r.text()
+	}
+	return byName, err
 }
 
 // NotedVersions is JobVersions with the notes, for which it reads the file of each version.

@@ -20,6 +20,8 @@ type Batch struct {
 	Checkpoints []Checkpoint       `json:"checkpoints,omitempty"`
 	Exceptions  []Exception        `json:"exceptions,omitempty"`
 	Events      []Event            `json:"events,omitempty"`
+	Skips       []Skip             `json:"-"`
+	SavedRoutes map[string][]Route `json:"-"` // replaces those of each saved job, by its name; nil routes remove them
 	Nodes       []Node             `json:"nodes,omitempty"`
 	Members     []string           `json:"-"` // IDs of the nodes that belong to the cluster; nil: unchanged
 	Tasks       []Task             `json:"tasks,omitempty"`
@@ -64,6 +66,7 @@ type Event struct {
 	Actor, Client, ClientIP string
 	StartKey
 	Node, Message, Attrs string // Node is an ID or an address
+	PlannedMS            int64  // of EventSubmitted and EventRestored: when the run was due
 }
 
 // Exception is an error of a run. N is that of its event.
@@ -74,6 +77,7 @@ type Exception struct {
 	Node, Code, Class, Message, RootCause string
 	Fingerprint, Stack                    string
 	Root                                  bool
+	Cause                                 Cause
 }
 
 // MarkAsOf is the mark with the time until which everything was copied, in milliseconds.
@@ -134,6 +138,9 @@ func (w *Writer) Put(ctx context.Context, b Batch) error {
 				x.RunID(), x.N, x.AtMS, x.Pipeline, x.Vertex, x.Subtask, x.Node, x.Code, x.Class, x.Message, x.RootCause, x.Fingerprint, x.Root, x.Stack, x.Line); err != nil {
 				return fmt.Errorf("exception %d: %w", x.N, err)
 			}
+			if err := w.putCause(ctx, x); err != nil {
+				return fmt.Errorf("exception %d: %w", x.N, err)
+			}
 			if err := w.exec(ctx, "UPDATE run SET cause = ?2 WHERE run_id = ?1 AND COALESCE(cause, 0) < ?2", x.RunID(), x.N); err != nil {
 				return fmt.Errorf("exception %d: %w", x.N, err)
 			}
@@ -142,6 +149,12 @@ func (w *Writer) Put(ctx context.Context, b Batch) error {
 			if err := w.putEvent(ctx, e); err != nil {
 				return fmt.Errorf("event %d: %w", e.N, err)
 			}
+		}
+		if err := w.putSkips(ctx, b.Skips); err != nil {
+			return err
+		}
+		if err := w.putSavedRoutes(ctx, b.SavedRoutes); err != nil {
+			return err
 		}
 		if err := w.putLists(ctx, b.Lists); err != nil {
 			return err
@@ -219,6 +232,11 @@ func (w *Writer) putEvent(ctx context.Context, e Event) error {
 	}
 	if e.Type != EventSubmitted && e.Type != EventRestored {
 		return nil
+	}
+	if e.PlannedMS != 0 {
+		if err := w.exec(ctx, "INSERT OR REPLACE INTO run_plan SELECT n, ? FROM run WHERE run_id = ?", e.PlannedMS, e.RunID()); err != nil {
+			return err
+		}
 	}
 	return w.exec(ctx, "UPDATE run SET submitted_by = ?, client = ? WHERE run_id = ?", e.Actor, e.Client, e.RunID())
 }

@@ -19,7 +19,8 @@ type Limits struct {
 const runsAtOnce = 500
 
 // ofRun are the tables whose rows belong to a run.
-var ofRun = []string{"pipeline", "task", "task_load", "table_stat", "table_span", "checkpoint", "checkpoint_day", "exception", WithheldTable}
+var ofRun = []string{"pipeline", "task", "task_load", "table_stat", "table_span", "checkpoint", "checkpoint_day", "exception", WithheldTable,
+	"run_plan", "exception_cause"}
 
 // Expire deletes what is older.
 func (w *Writer) Expire(ctx context.Context, l Limits) error {
@@ -65,6 +66,7 @@ func (w *Writer) Expire(ctx context.Context, l Limits) error {
 		"DELETE FROM node_metric_1m WHERE at < ?1":                                      minutes,
 		"DELETE FROM moment WHERE at < ?1":                                              minutes,
 		"DELETE FROM moment WHERE at BETWEEN ?1 - 86400000 AND ?1 AND at % 60000 <> 0":  steps,
+		"DELETE FROM skipped_start WHERE at_ms < ?1":                                    runs,
 		"DELETE FROM event WHERE at_ms < ?1":                                            runs,
 		"DELETE FROM checkpoint WHERE run IN " + since + "trigger_ms < ?1":              runs,
 		"DELETE FROM exception WHERE run IN " + since + "at_ms < ?1":                    runs,
@@ -82,10 +84,13 @@ func (w *Writer) Tidy(ctx context.Context) error {
 	for _, query := range []string{
 		"DELETE FROM series WHERE run IN (SELECT n FROM run WHERE finish_ms < (SELECT min(at) - 3600000 FROM sample_1m))",
 		"DELETE FROM config WHERE n NOT IN (SELECT config FROM run WHERE config IS NOT NULL)",
-		"DELETE FROM graph WHERE n NOT IN (SELECT graph FROM run WHERE graph IS NOT NULL)",
+		"DELETE FROM saved_graph WHERE name NOT IN (SELECT name FROM saved_job)",
+		"DELETE FROM graph WHERE n NOT IN (SELECT graph FROM run WHERE graph IS NOT NULL) AND sha256 NOT IN (SELECT sha256 FROM saved_graph)",
 		"DELETE FROM graph_vertex WHERE graph NOT IN (SELECT n FROM graph)",
 		"DELETE FROM graph_route WHERE graph NOT IN (SELECT n FROM graph)",
 		"DELETE FROM graph_edge WHERE graph NOT IN (SELECT n FROM graph)",
+		"DELETE FROM exception_cause WHERE n NOT IN (SELECT n FROM exception)",
+		"DELETE FROM run_plan WHERE run NOT IN (SELECT n FROM run)", // release 0.5.0 deletes runs without it
 		// Release 0.2.0 deletes runs without their reports.
 		"DELETE FROM report_table WHERE run IN (SELECT run FROM report WHERE run NOT IN (SELECT n FROM run))",
 		"DELETE FROM report_difference WHERE run IN (SELECT run FROM report WHERE run NOT IN (SELECT n FROM run))",

@@ -8,8 +8,9 @@ import (
 	"slices"
 )
 
-// Freeze makes a copy of a history simpler, which nobody writes to any more: its table day gets the days that are not over. DuckDB
-// reads views with its own parser, which does not understand UNION within them, and one such view hides all others.
+// Freeze makes a copy of a history simpler, which nobody writes to any more: its table day gets the days that are not over, and
+// the jobs of lineage become a table. DuckDB reads views with its own parser, which does not understand UNION within them, and one
+// such view hides all others.
 // withoutRows erases the row data, also from the free space of the file.
 func Freeze(ctx context.Context, path string, withoutRows bool) (err error) {
 	address, err := dsn(path, "rw", "journal_mode(DELETE)", "synchronous(OFF)")
@@ -21,10 +22,14 @@ func Freeze(ctx context.Context, path string, withoutRows bool) (err error) {
 		return fmt.Errorf("simplify a copy of the history: %w", err)
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
-	all := all()
-	days := all[slices.IndexFunc(all, func(v view) bool { return v.name == "daily_job_stats" })]
-	days.from = "day"
-	statements := []string{"INSERT OR REPLACE INTO day(" + dayColumns + ") " + dayStats(openDays), "DROP VIEW " + days.name, days.create()}
+	statements := []string{
+		"INSERT OR REPLACE INTO day(" + dayColumns + ") " + dayStats(openDays),
+		recreate("daily_job_stats", "day"),
+		startTables,
+		"CREATE TABLE IF NOT EXISTS lineage_job (job_key TEXT PRIMARY KEY) STRICT",
+		"INSERT OR IGNORE INTO lineage_job " + lineageJobs,
+		recreate("lineage", lineageOf("lineage_job")),
+	}
 	if withoutRows {
 		statements = append(statements, withheldTables, "DELETE FROM "+WithheldTable, "VACUUM")
 	}
@@ -34,4 +39,12 @@ func Freeze(ctx context.Context, path string, withoutRows bool) (err error) {
 		}
 	}
 	return nil
+}
+
+// recreate returns the statements that let a view read other tables.
+func recreate(name, from string) string {
+	all := all()
+	v := all[slices.IndexFunc(all, func(v view) bool { return v.name == name })]
+	v.from = from
+	return "DROP VIEW " + name + ";\n" + v.create()
 }

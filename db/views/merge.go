@@ -160,8 +160,9 @@ func (w *Writer) mergeSteps(ctx context.Context, since, until int64) ([]string, 
 		out = append(out, fmt.Sprintf("INSERT OR IGNORE INTO main.%s(run, %s) SELECT o.new, t.%s FROM of_run o CROSS JOIN src.%[1]s t ON t.run = o.old%[4]s", t, c, strings.ReplaceAll(c, ", ", ", t."), when))
 	}
 	out = append(out, mergeReports(list)...)
-	c = list("event")
-	out = append(out, fmt.Sprintf("INSERT OR IGNORE INTO main.event(%s) SELECT %[1]s FROM src.event WHERE %s", c, within("at_ms")))
+	for _, t := range []string{"event", "skipped_start"} {
+		out = append(out, fmt.Sprintf("INSERT OR IGNORE INTO main.%s(%s) SELECT %[2]s FROM src.%[1]s WHERE %[3]s", t, list(t), within("at_ms")))
+	}
 	// Metrics.
 	c = list("node", "n")
 	out = append(out, fmt.Sprintf("INSERT OR IGNORE INTO main.node(%s) SELECT %[1]s FROM src.node", c),

@@ -21,6 +21,7 @@ func TestConditionsUseIndexes(t *testing.T) {
 		"metrics_1m WHERE run_id = '1-1' AND bucket_ms > 1", "metrics_5s WHERE run_id = '1-1'", "node_metrics_1m WHERE bucket_at > '2026-03-01'", "node_metrics_1m WHERE bucket_ms > 1",
 		"metrics_1m JOIN job_runs USING (run_id) WHERE job_runs.job_key = 'a'", "tasks JOIN job_runs USING (run_id) WHERE job_runs.finished_ms > 1",
 		"report_tables WHERE run_id = '1-1'", "report_differences WHERE job_id = '1'",
+		"skipped_starts WHERE skipped_ms > 1",
 		"events WHERE event_no > 1 ORDER BY event_no LIMIT 100",
 		"events WHERE node_id = 'n1'", "table_stats JOIN job_runs USING (run_id) WHERE job_runs.submitted_at > '2026-03-01'",
 	} {

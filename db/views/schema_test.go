@@ -175,7 +175,7 @@ func TestFilesOfEarlierVersionsOpen(t *testing.T) {
 				}
 			}
 			for _, v := range all() {
-				added := strings.HasPrefix(v.name, "report_") || v.name == "cleanups" || (i < 2 && slices.Contains(sinceVersion3, v.name))
+				added := strings.HasPrefix(v.name, "report_") || v.name == "cleanups" || v.name == "skipped_starts" || (i < 2 && slices.Contains(sinceVersion3, v.name))
 				if got := w.text(t, "SELECT count(*) FROM "+v.name); got == "0" && !added {
 					t.Errorf("%s has no rows", v.name)
 				}

@@ -32,7 +32,7 @@ const Version = 1
 
 // all are the views of this version.
 func all() (out []view) {
-	for _, group := range [][]view{jobViews, taskViews, clusterViews, listViews, tableViews, reportViews} {
+	for _, group := range [][]view{jobViews, taskViews, clusterViews, listViews, tableViews, reportViews, startViews} {
 		out = append(out, group...)
 	}
 	return out

@@ -48,7 +48,7 @@ var clusterViews = []view{
 		text("event_id", "CAST(e.n AS TEXT)", "ID, as text; to sort or poll, use event_no"),
 		instant("event", "e.at_ms", "when it happened"),
 		text("severity", "e.severity", "info, warning or error"),
-		text("event_type", "e.type", "kind of the event: job_submitted, job_restored, job_canceled, job_savepoint, job_started, job_finished, job_failed, job_status, job_warning, task_failed, task_interrupted, task_moved, table_out_of_sync, table_failed, table_resync_started, table_in_sync, node_joined, node_offline, node_online, node_stopped, node_left, master_changed, history_queried, or an action of a user such as token_created"),
+		text("event_type", "e.type", "kind of the event: job_submitted, job_restored, job_canceled, job_savepoint, job_started, job_finished, job_failed, job_status, job_warning, start_skipped, task_failed, task_interrupted, task_moved, table_out_of_sync, table_failed, table_resync_started, table_in_sync, node_joined, node_offline, node_online, node_stopped, node_left, master_changed, history_queried, or an action of a user such as token_created"),
 		text("actor", "e.actor", "who did it; empty if nobody was signed in"),
 		text("client", "e.client", "rest, cli, console, rqlite or postgres; empty if unknown"),
 		text("client_ip", "e.client_ip", "address of the client"),

@@ -112,6 +112,9 @@ JOIN run l ON l.n = (SELECT n FROM run WHERE job_key = k.job_key ORDER BY submit
 		bytes("run_source_bytes", "max(0, r.source_bytes - r.source_bytes_before)", "size of the rows that this run alone has read"),
 		bytes("run_sink_bytes", "max(0, r.sink_bytes - r.sink_bytes_before)", "size of the rows that this run alone has written"),
 		count("run_rejected_rows", "max(0, r.rejected_rows - "+rejectedBefore+")", "rows that this run alone has rejected"),
+		instant("planned", plannedStart, "when its schedule was to start it, also if it was queued or caught up; NULL for other starts, or if unknown"),
+		millis("delay_ms", "COALESCE(r.start_ms, r.finish_ms, "+asOf+") - "+plannedStart, "time from planned_at to the start; it includes queue_ms"),
+		causeColumns("r.status = 'FAILED'", endingException),
 	}, "run r"},
 
 	{"job_configs", "Job files, with secrets masked. Runs with the same file share a row.", [][]column{

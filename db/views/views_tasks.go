@@ -125,6 +125,7 @@ var taskViews = []view{
 		count("is_root", "x.is_root", "1 if no other error caused it"),
 		text("stack", "x.stack", "stack trace of a panic"),
 		count("config_line", "x.line", "line of the job file; NULL if unknown"),
+		causeColumns("x.n IS NOT NULL", "x.n"),
 	}, "exception x JOIN run r ON r.n = x.run"},
 }
 

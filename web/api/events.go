@@ -13,9 +13,9 @@ import (
 
 // kindOfEvent is SQL for each value of the parameter type.
 var kindOfEvent = map[string]string{
-	"jobs":    "job_id <> ''",
+	"jobs":    "(job_id <> '' OR event_type = 'start_skipped')",
 	"nodes":   "job_id = '' AND node_id <> ''",
-	"access":  "job_id = '' AND node_id = '' AND event_type NOT IN ('history_queried', 'job_previewed')",
+	"access":  "job_id = '' AND node_id = '' AND event_type NOT IN ('history_queried', 'job_previewed', 'start_skipped')",
 	"queries": "event_type IN ('history_queried', 'job_previewed')",
 	// What somebody has done, and no trigger, except for starting runs, reading and signing in.
 	"changes": `actor || client <> '' AND client NOT IN ('schedule', 'after', 'backfill', 'continuous', 'manual')

@@ -38,7 +38,7 @@ type LineageTable struct {
 
 // LineageJob is a job that writes or reads a table.
 type LineageJob struct {
-	JobID  string   `json:"job_id"` // of its last run
+	JobID  string   `json:"job_id"` // of its last run; empty for a saved job that has none, whose state is waiting
 	Name   string   `json:"job_name"`
 	State  JobState `json:"state"`
 	Paused bool     `json:"paused,omitempty"` // as for a job
@@ -110,7 +110,7 @@ func (a *API) lineage(c *Call) error {
 	return c.answer(out)
 }
 
-// readLineage returns the tables of each job's last planned run.
+// readLineage returns the tables of each job's last planned run, or else of its saved version.
 func (a *API) readLineage(ctx context.Context) ([]LineageTable, error) {
 	all, index := []LineageTable{}, map[[2]string]int{}
 	find := func(t LineageTable) *LineageTable {
@@ -140,11 +140,11 @@ func (a *API) readLineage(ctx context.Context) ([]LineageTable, error) {
 		written := find(target)
 		written.Writers = append(written.Writers, job.towards(source))
 		return err
-	}, `SELECT r.run_id, r.job_id, r.job_name, r.status,
+	}, `SELECT COALESCE(r.run_id, ''), COALESCE(r.job_id, ''), COALESCE(r.job_name, l.job_key), COALESCE(r.status, 'PENDING'),
 		COALESCE(nullif(source_system, ''), source_plugin), source_plugin, source_connection, source_table,
 		COALESCE(nullif(target_system, ''), target_plugin), target_plugin, target_connection, target_table, COALESCE(last_write_ms, 0)
 		FROM lineage l
-		CROSS JOIN job_runs r ON r.run_id = (SELECT run_id FROM job_runs WHERE job_key = l.job_key ORDER BY submitted_ms DESC LIMIT 1)
-		ORDER BY r.submitted_ms DESC`)
+		LEFT JOIN job_runs r ON r.run_id = (SELECT run_id FROM job_runs WHERE job_key = l.job_key ORDER BY submitted_ms DESC LIMIT 1)
+		ORDER BY r.submitted_ms DESC, l.job_key`)
 	return slices.DeleteFunc(all, func(t LineageTable) bool { return t.Name == "" }), err
 }

@@ -74,6 +74,9 @@ func (c *Call) asker() query.Asker {
 // sqlSchema describes what can be queried.
 func (a *API) sqlSchema(c *Call) error {
 	out := SQLSchema{Version: views.Version, Views: []SQLView{}, Questions: []SQLQuestion{}}
+	for _, g := range views.Groups() {
+		out.Groups = append(out.Groups, SQLGroup(g))
+	}
 	for _, v := range views.Describe() {
 		view := SQLView{Name: v.Name, Description: v.Doc}
 		for _, col := range v.Columns {

@@ -39,6 +39,13 @@ type SQLSchema struct {
 	Version   int           `json:"version"` // of the views: version 1 only gains views and columns
 	Views     []SQLView     `json:"views"`
 	Questions []SQLQuestion `json:"questions"` // sample queries
+	Groups    []SQLGroup    `json:"groups"`    // the order in which to present the views
+}
+
+// SQLGroup is the views on one subject.
+type SQLGroup struct {
+	ID    string   `json:"id"` // such as runs
+	Views []string `json:"views"`
 }
 
 // SQLView is a view.

@@ -25,7 +25,8 @@ func (h *History) Answer(question string) Answer {
 	return map[string]func() Answer{
 		"failures_by_code": h.failures, "slowest_jobs": h.slowest, "rows_per_hour": h.perHour, "checkpoint_growth": h.growth, "rows_missing": h.missing,
 		"rows_per_node": h.perNode, "largest_tables": h.tables, "restarts": h.restarts, "longest_waits": h.waits, "who_stopped": h.stops,
-		"idle_slots": h.idle, "slower_than_usual": h.slower, "target_differences": h.differences}[question]()
+		"idle_slots": h.idle, "slower_than_usual": h.slower, "target_differences": h.differences,
+		"late_starts": h.late, "skipped_starts": h.skipped, "failures_by_cause": h.causes, "work_per_job": h.work}[question]()
 }
 
 // since is when a window of some days begins.

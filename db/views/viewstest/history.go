@@ -15,6 +15,7 @@ type History struct {
 	Size
 	runs        []*run
 	events      []happened
+	skips       []views.Skip
 	checkpoints []views.Checkpoint
 	measures    []views.Measures // of nodes
 	nodes       []views.Node
@@ -26,6 +27,8 @@ type run struct {
 	job  *job
 	node int // on which its tasks run
 	code string
+
+	plannedMS int64
 }
 
 type happened struct {
@@ -134,6 +137,7 @@ func (g *generator) batch(j *job, at time.Time) {
 	}
 	r := g.newRun(j, g.next(), 1, at)
 	r.StartMS = at.Add(wait).UnixMilli()
+	g.schedule(r)
 	g.did("job_started", r, r.StartMS, nil)
 	if j.restarts && g.IntN(3) == 0 {
 		r.Restarts = int64(1 + g.IntN(4))
@@ -213,7 +217,7 @@ func (g *generator) stream(j *job) {
 func (g *generator) fail(r *run, at int64, what string, kind int) {
 	one, f := int64(1), failures[kind]
 	e := happened{Event: views.Event{AtMS: at, Severity: "warning", Type: what, StartKey: r.StartKey, Node: g.nodes[r.node].ID, Message: f[2], Attrs: "{}"},
-		failure: &views.Exception{AtMS: at, StartKey: r.StartKey, Pipeline: &one, Vertex: &one, Node: g.nodes[r.node].ID, Code: f[0], Class: f[1], Message: f[2], RootCause: f[2], Fingerprint: fmt.Sprintf("%016x", kind), Root: true}}
+		failure: &views.Exception{AtMS: at, StartKey: r.StartKey, Pipeline: &one, Vertex: &one, Node: g.nodes[r.node].ID, Code: f[0], Class: f[1], Message: f[2], RootCause: f[2], Fingerprint: fmt.Sprintf("%016x", kind), Root: true, Cause: causes[kind]}}
 	g.events = append(g.events, e)
 	if r.Status == "FAILED" {
 		r.Error, r.code = f[2]+"\n  while reading shop", f[0]

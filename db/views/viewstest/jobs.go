@@ -36,6 +36,15 @@ var failures = [][3]string{
 	{"", "node", "node 10.0.0.2:5801 does not respond"},
 }
 
+// causes belong to the failures. The fourth is that of an older release.
+var causes = []views.Cause{
+	{Code: "unreachable", Side: views.Source, Connection: "shop"},
+	{Code: "row_rejected", Side: views.Sink, Connection: "warehouse", Table: "public.orders"},
+	{Code: "invalid_job", Side: views.Source},
+	{},
+	{Code: "other"},
+}
+
 func jobsOf(s Size, r *rand.Rand) []*job {
 	out := make([]*job, s.Jobs)
 	for i := range out {

@@ -31,7 +31,7 @@ const atOnce = 2000
 
 func (h *History) write(w *views.Writer) error {
 	ctx := context.Background()
-	if err := w.Put(ctx, views.Batch{AsOf: h.Now, Nodes: h.nodes}); err != nil {
+	if err := w.Put(ctx, views.Batch{AsOf: h.Now, Nodes: h.nodes, Skips: h.skips}); err != nil {
 		return err
 	}
 	for rest := h.runs; len(rest) > 0; rest = rest[min(atOnce, len(rest)):] {

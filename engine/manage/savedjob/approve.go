@@ -14,6 +14,7 @@ import (
 	"seikan/engine/foundation/keyring"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/manage/submit"
+	"seikan/engine/plan"
 )
 
 // NoDeletion is the Request.Delete that withdraws the deletions that an earlier save has requested.
@@ -29,6 +30,7 @@ type approved struct {
 	change state.PendingChange
 
 	findings []Finding
+	flows    []plan.Flow // nil if the version was not planned
 
 	otherWriters []string        // see Result
 	cleanups     []state.Cleanup // that change adds
@@ -37,7 +39,7 @@ type approved struct {
 // errOvertaken is returned if a job was saved or started while a request was being reviewed.
 var errOvertaken = submit.Conflict("the job was changed while its new version was being planned; save it again")
 
-// record gives an edited job its pending change. old is the job before the edit.
+// record gives an edited job its pending change and its flows. old is the job before the edit.
 func (a approved) record(s *state.SavedJob, old state.SavedJob) error {
 	reviewed := a.review != nil || a.change != a.basis.Change || s.Job != old.Job
 	if !reviewed {
@@ -47,7 +49,24 @@ func (a approved) record(s *state.SavedJob, old state.SavedJob) error {
 		return errOvertaken
 	}
 	s.Change = a.change
-	return nil
+	if s.Job == old.Job || a.flows == nil {
+		return nil
+	}
+	return setFlows(s, a.flows)
+}
+
+// setFlows stores with a new version where its rows go, so that the lineage has the job before its first run.
+func setFlows(s *state.SavedJob, flows []plan.Flow) (err error) {
+	var version state.NotedSubmit
+	if err := json.Unmarshal([]byte(s.Job), &version); err != nil {
+		return err
+	}
+	if version.Flows, err = json.Marshal(flows); err != nil {
+		return err
+	}
+	text, err := json.Marshal(version)
+	s.Job = string(text)
+	return err
 }
 
 // approve plans the version of a request, compares it with what the job has written, and refuses a version that cannot run.
@@ -76,6 +95,7 @@ func (v *Service) approve(ctx context.Context, r Request, run state.Submit) (a a
 		return a, err
 	}
 	a.otherWriters = o.OtherWriters
+	a.flows = o.Flows
 	if a.findings, err = p.weigh(o.Findings); err != nil {
 		return a, err
 	}

@@ -65,7 +65,7 @@ func (v *Service) advise(ctx context.Context, p proposal, trial Trial) (Outcome,
 		o.Problem = problemOf(context.Background(), err)
 	}
 	if o.Problem == "" {
-		return Outcome{Findings: o.Findings, OtherWriters: o.OtherWriters}, nil
+		return Outcome{Findings: o.Findings, OtherWriters: o.OtherWriters, Flows: o.Flows}, nil
 	}
 	unchecked := advice.New("the job cannot be planned now: %s", o.ProblemParts.In(o.Problem))
 	return Outcome{Findings: []Finding{{Message: unchecked.Error(), MessageParts: advice.Pack(unchecked)}}}, nil

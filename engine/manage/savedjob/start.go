@@ -279,6 +279,7 @@ func (v *Service) startedFollowers(ctx context.Context, s state.SavedJob, f sche
 	for i := range followers {
 		if err := CheckUpstream(followers[i].Owned(), s.Owned()); err != nil {
 			followers[i].Problem = err.Error()
+			followers[i].Step.SkipOne(state.SkipRefused, s.Started)
 			continue
 		}
 		followers[i] = schedule.Follow(followers[i], s, f.Last, rejected)

@@ -58,6 +58,8 @@ type Outcome struct {
 	Guarantees []GuaranteeChange `json:"guarantees,omitempty"`
 
 	OtherWriters []string `json:"other_writers,omitempty"` // see Result
+
+	Flows []plan.Flow `json:"flows,omitempty"` // only of a saved job
 }
 
 // TriedTable is the change of a table, with what the plan and the servers say about it.
@@ -126,6 +128,7 @@ func (p Planner) Try(ctx context.Context, t Trial) (Outcome, error) {
 	if t.Saved == "" {
 		return out, nil
 	}
+	out.Flows = built.Flows()
 	warnings, err := Lineage{Jobs: p.Jobs, Plan: built}.OtherWriters(ctx, t.Saved, "")
 	for _, warning := range warnings {
 		out.OtherWriters = append(out.OtherWriters, warning.Error())

@@ -35,12 +35,14 @@ func Follow(follower, upstream state.SavedJob, run state.Job, rejected int64) st
 	}
 	if rejected > 0 && follower.AfterRejected == state.SkipStart {
 		follower.SetProblem(advice.New("the start is skipped, because run %s of %s has rejected rows", run.ID, upstream.Name))
+		follower.Step.SkipOne(state.SkipUpstreamRejected, upstream.Started)
 		return follower
 	}
 	given := upstream.Origin.Given.Values()
 	maps.DeleteFunc(given, func(name, _ string) bool { return !slices.Contains(job.StartVariables, name) })
 	if !enqueue(&follower, state.Start{At: StartOf(upstream), Given: state.ParametersOf(given), Period: PeriodOf(upstream)}) {
 		follower.Skipped++
+		follower.Step.SkipOne(state.SkipQueueFull, upstream.Started)
 	}
 	return follower
 }

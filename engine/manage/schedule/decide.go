@@ -75,6 +75,7 @@ const resumeDelay = time.Minute
 // Decide returns the next step for a saved job, and the job as it is to be stored with that step. It is pure, and
 // serves timers and clusters alike.
 func Decide(s state.SavedJob, f Facts) (Action, state.SavedJob, error) {
+	s.Step = state.Step{}
 	if exceedsTimeLimit(s, f) {
 		return Fail, s, nil
 	}
@@ -87,7 +88,8 @@ func Decide(s state.SavedJob, f Facts) (Action, state.SavedJob, error) {
 	if settleChange(&s, f) {
 		return Resume, s, nil
 	}
-	start := state.Start{At: f.Now.Truncate(time.Second).UTC()}
+	now := f.Now.Truncate(time.Second).UTC()
+	start := state.Start{At: now}
 	due := false
 	if s.Times != "" && !s.Paused {
 		times, err := Parse(s.Times, s.Zone)
@@ -107,9 +109,15 @@ func Decide(s state.SavedJob, f Facts) (Action, state.SavedJob, error) {
 	}
 	admitQueued(&s)
 	startsOver := s.Request == state.RequestStartOver
+	onRequest := s.Request != "" && s.Request != state.RequestCatchUp && !due
 	action := Start
 	if !catchUp(&s, f, &start) {
 		action = whileStopped(&s, f, &start, due)
+	}
+	if action != Wait {
+		s.Step.Planned = plannedTime(s, action, start, now, onRequest)
+	} else if due {
+		s.Step.SkipOne(state.SkipRefused, s.Done)
 	}
 	backfills := action == Wait && s.Backfill.Status == state.BackfillRunning && !AwaitsResume(s, f)
 	if backfills {
@@ -193,6 +201,7 @@ func EndOf(run state.Job) feed.End {
 func whileRunning(s *state.SavedJob, last state.Job, due bool) Action {
 	if due {
 		s.Skipped++
+		s.Step.SkipOne(state.SkipStillRunning, s.Done)
 		return Skip
 	}
 	if skipQueued(s) {

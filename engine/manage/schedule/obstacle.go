@@ -76,8 +76,10 @@ func admit(s *state.SavedJob, start state.Start) bool {
 	_, end := Limits(p)
 	at := end.Format("2006-01-02 15:04 MST")
 	if obstacle == Newer {
+		s.Step.SkipOne(state.SkipWouldOverwrite, start.At)
 		s.SetProblem(advice.New("the start of %s is skipped, because it may overwrite newer rows; backfill the dates from it up to today", at))
 	} else {
+		s.Step.SkipOne(state.SkipRestored, start.At)
 		s.SetProblem(advice.New("the start of %s may have taken place after the restored backup, and is not repeated; "+
 			"if the targets lack its rows, run the job for it", at))
 	}

@@ -35,8 +35,14 @@ func takeDue(s *state.SavedJob, f Facts, times Times) bool {
 		}
 		return false
 	}
+	skips := missed && s.Missed == state.SkipStart
+	missedUntil := newest.Add(-time.Second)
+	if skips {
+		missedUntil = newest
+	}
+	SkipUntil(s, times, missedUntil, state.SkipMissed)
 	s.Done = newest.UTC()
-	if missed && s.Missed == state.SkipStart {
+	if skips {
 		s.SetProblem(advice.New("the start of %s was missed and is skipped", newest.Format("2006-01-02 15:04 MST")))
 		return false
 	}
@@ -51,6 +57,7 @@ func takeDue(s *state.SavedJob, f Facts, times Times) bool {
 	}
 	if waits && !enqueue(s, state.Start{At: newest}) {
 		s.Skipped++
+		s.Step.SkipOne(state.SkipQueueFull, newest)
 	}
 	return !waits
 }
@@ -103,6 +110,9 @@ func skipQueued(s *state.SavedJob) bool {
 		return false
 	}
 	s.Skipped += int64(len(starts) - kept)
+	for _, start := range starts[kept:] {
+		s.Step.SkipOne(state.SkipStillRunning, start.At)
+	}
 	s.Queued = state.QueueOf(starts[:kept])
 	return true
 }

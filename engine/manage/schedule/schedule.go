@@ -5,6 +5,7 @@
 // that wait, after.go the trigger "after another job", and backfill.go the runs over a range of dates. period.go
 // gives each start its period, gaps.go keeps those that no run has finished, and catchup.go delivers them later. obstacle.go
 // says when a start would double or overwrite rows, and restore.go what is known of the starts since a backup.
+// skips.go has what the history learns of planned and skipped starts.
 //
 // Decide must depend only on its arguments. A planned start must never happen twice, not even when the clock is
 // put back, and no start may overlap a run of the same job.

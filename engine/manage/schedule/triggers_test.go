@@ -20,6 +20,7 @@ type played struct {
 	now     time.Time
 	remains Remains  // of every unfinished run
 	history []string // each start as the time that it stands for, and "resume"
+	record  []string // each planned time, and the skipped starts
 }
 
 func play(t *testing.T, s state.SavedJob) *played {
@@ -48,6 +49,7 @@ func (p *played) run(script string) {
 		switch word {
 		case "upstream":
 			p.job = Follow(p.job, state.SavedJob{Started: p.now}, state.Job{Finished: p.now}, 0)
+			p.note(Wait)
 		case "run":
 			p.job.Request = state.RequestRun
 		case "edit":
@@ -77,6 +79,7 @@ func (p *played) steps() {
 			p.t.Fatal(err)
 		}
 		p.job = next
+		p.note(action)
 		switch action {
 		case Start:
 			p.job.JobID = fmt.Sprint(len(p.history) + 1)

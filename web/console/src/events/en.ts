@@ -118,6 +118,8 @@ export default {
   query_deleted: 'The saved query {{query}} was deleted',
   schedule_saved: 'The job {{schedule}} was scheduled',
   schedule_paused: 'The schedule of the job {{schedule}} was paused',
+  start_skipped_one: 'A start of the job {{schedule}} was skipped',
+  start_skipped_other: '{{count}} starts of the job {{schedule}} were skipped',
   schedule_resumed: 'The schedule of the job {{schedule}} was resumed',
   schedule_removed: 'The job {{schedule}} was removed from the schedule',
   signed_in_by: '{{actor}} signed in',

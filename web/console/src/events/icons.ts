@@ -31,6 +31,7 @@ const icons: [string, LucideIcon][] = [
   ['job_finished', CircleCheckIcon],
   ['job_previewed', EyeIcon],
   ['job_warning', TriangleAlertIcon],
+  ['start_skipped', TriangleAlertIcon],
   ['job_', PlayIcon],
   ['node_offline', UnplugIcon],
   ['node_', ServerIcon],

@@ -4,9 +4,9 @@ import { triggers } from './sentences'
 
 // As the API filters them.
 const kinds: Record<string, string> = {
-  jobs: "job_id <> ''",
+  jobs: "(job_id <> '' OR event_type = 'start_skipped')",
   nodes: "job_id = '' AND node_id <> ''",
-  access: "job_id = '' AND node_id = '' AND event_type NOT IN ('history_queried', 'job_previewed')",
+  access: "job_id = '' AND node_id = '' AND event_type NOT IN ('history_queried', 'job_previewed', 'start_skipped')",
   queries: "event_type IN ('history_queried', 'job_previewed')",
   changes: `actor || client <> '' AND client NOT IN ('${triggers.join("', '")}')
   AND event_type NOT IN ('job_submitted', 'job_compared', 'job_previewed', 'connection_tested', 'history_queried', 'rejected_viewed',

@@ -116,6 +116,7 @@ export default {
   query_deleted: '已删除保存的查询 {{query}}',
   schedule_saved: '已为作业 {{schedule}} 设置定时运行',
   schedule_paused: '已暂停作业 {{schedule}} 的定时运行',
+  start_skipped_other: '作业 {{schedule}} 跳过了 {{count}} 次启动',
   schedule_resumed: '已恢复作业 {{schedule}} 的定时运行',
   schedule_removed: '已取消作业 {{schedule}} 的定时运行',
   signed_in_by: '{{actor}} 登录了控制台',

@@ -8,7 +8,7 @@ import { Empty, Failure } from '../components/Blank'
 import { useFilters } from '../components/filters'
 import { Status } from '../components/Status'
 import { Page } from '../shell/Page'
-import { SystemOf, WriteTime } from './parts'
+import { countJobs, pathOfJob, SystemOf, WriteTime } from './parts'
 import { useText } from './text'
 import { shownState } from '../components/shownState'
 
@@ -54,7 +54,7 @@ export function Component() {
 /** The table between the jobs that write it and those that read it. */
 function Neighbors({ table }: { table: LineageTable }) {
   const t = useText()
-  const count = (jobs: readonly LineageJob[]) => ({ count: new Set(jobs.map(job => job.job_id)).size })
+  const count = (jobs: readonly LineageJob[]) => ({ count: countJobs(jobs) })
   const writers = t('writerCount', count(table.writers))
   const readers = t('readerCount', count(table.readers))
   return (
@@ -93,11 +93,11 @@ function Jobs({ label, jobs, direction }: { label: string; jobs: readonly Lineag
   return (
     <div role="group" aria-label={label}>
       {jobs.map((job, i) => (
-        <Link key={i} className="lineage-card" to={`/jobs/${job.job_id}#report`}>
+        <Link key={i} className="lineage-card" to={pathOfJob(job)}>
           <b className="clip" translate="no">
             {job.job_name}
           </b>
-          <Status state={shownState(job)} />
+          {job.job_id ? <Status state={shownState(job)} /> : <span className="status dim">{t('notRun')}</span>}
           <p>{t.rich(direction, { table: otherSide(job) })}</p>
         </Link>
       ))}

@@ -12,7 +12,7 @@ import { type Column, Table } from '../components/Table'
 import { useFormat } from '../i18n/format'
 import { SearchField } from '../job/SearchField'
 import { Page } from '../shell/Page'
-import { SystemOf, WriteTime } from './parts'
+import { countJobs, pathOfJob, SystemOf, WriteTime } from './parts'
 import { useText } from './text'
 import { shownState } from '../components/shownState'
 
@@ -112,11 +112,11 @@ function Jobs({ table, jobs, direction }: { table: LineageTable; jobs: readonly 
   const t = useText()
   const [first] = jobs
   if (!first) return none
-  const others = new Set(jobs.map(job => job.job_id)).size - 1
+  const others = countJobs(jobs) - 1
   const otherSide = first.table && t(direction, { table: first.table })
   return (
     <>
-      <Link className="lineage-job" to={`/jobs/${first.job_id}#report`} translate="no" title={otherSide}>
+      <Link className="lineage-job" to={pathOfJob(first)} translate="no" title={otherSide}>
         {first.job_name}
       </Link>{' '}
       <span className="sr">{otherSide}</span>{' '}
@@ -132,6 +132,7 @@ function Jobs({ table, jobs, direction }: { table: LineageTable; jobs: readonly 
 function LastWrite({ table: { last_write_ms: ms, writers } }: { table: LineageTable }) {
   const t = useText()
   const time = !!ms && <WriteTime ms={ms} />
+  if (writers.length > 0 && writers.every(job => !job.job_id)) return <span className="dim">{t('notRun')}</span>
   if (!writers.some(job => shownState(job) === 'failed')) return time || none
   return <span className="failed">{time ? t.rich('writeThenFailure', { time }) : t('runFailed')}</span>
 }

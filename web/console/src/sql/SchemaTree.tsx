@@ -1,13 +1,14 @@
 import { SearchIcon } from 'lucide-react'
-import { type KeyboardEvent, type SyntheticEvent, useId, useState } from 'react'
+import { Fragment, type KeyboardEvent, type SyntheticEvent, useId, useState } from 'react'
 
 import type { SQLSchema } from '../api/client'
 import { Empty } from '../components/Blank'
+import { inGroups } from './groups'
 import { search } from './search'
 import { useText } from './text'
 import { ViewItem } from './ViewItem'
 
-/** The views with their columns. A click on a name inserts it into the query. One Tab stop, arrow keys inside. */
+/** The views with their columns, in groups. A click on a name inserts it into the query. One Tab stop, arrow keys inside. */
 export function SchemaTree({ schema, insert }: { schema: SQLSchema; insert: (name: string) => void }) {
   const t = useText()
   const [text, setText] = useState('')
@@ -16,7 +17,9 @@ export function SchemaTree({ schema, insert }: { schema: SQLSchema; insert: (nam
   const [tip, setTip] = useState<{ of: string; text: string; top: number; left: number }>()
   const id = useId()
   const found = search(schema.views, text).map(({ view, columns }) => ({ view, columns: columns ?? (open.has(view.name) ? view.columns : undefined) }))
-  const names = found.flatMap(({ view, columns = [] }) => [view.name, ...columns.map(column => `${view.name}.${column.name}`)])
+  const groups = inGroups(found, schema.groups)
+  const names = groups.flatMap(group => group.items).flatMap(({ view, columns = [] }) => [view.name, ...columns.map(column => `${view.name}.${column.name}`)])
+  const stop = names.includes(last) ? last : names[0]
   const toggle = (name: string) =>
     setOpen(now => {
       const next = new Set(now)
@@ -35,14 +38,30 @@ export function SchemaTree({ schema, insert }: { schema: SQLSchema; insert: (nam
     <div>
       <div className="search">
         <SearchIcon className="i" aria-hidden />
-        <input className="input" data-search placeholder={t('searchSchema')} aria-label={t('searchSchemaLabel')} value={text} onChange={e => setText(e.target.value)} />
+        <input
+          className="input"
+          data-search
+          placeholder={t('searchSchema')}
+          aria-label={t('searchSchemaLabel')}
+          value={text}
+          onChange={e => setText(e.target.value)}
+        />
       </div>
-      {/* eslint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- the arrow keys move between its buttons */}
-      <ul className="views" data-rove onPointerOver={point} onPointerLeave={hide} onFocus={point} onBlur={hide} onKeyDown={e => (e.key === 'Escape' ? hide() : move(e))}>
-        {found.map(({ view, columns }) => (
-          <ViewItem key={view.name} view={view} columns={columns} toggle={toggle} insert={insert} stop={names.includes(last) ? last : names[0]} tip={tip && { of: tip.of, id }} />
+      {/* eslint-disable-next-line jsx-a11y/no-static-element-interactions -- the arrow keys move between its buttons */}
+      <div data-rove onPointerOver={point} onPointerLeave={hide} onFocus={point} onBlur={hide} onKeyDown={e => (e.key === 'Escape' ? hide() : move(e))}>
+        {groups.map(({ title, items }) => (
+          <Fragment key={title}>
+            <p className="view-group" id={id + title}>
+              {t(title)}
+            </p>
+            <ul className="views" aria-labelledby={id + title}>
+              {items.map(({ view, columns }) => (
+                <ViewItem key={view.name} view={view} columns={columns} toggle={toggle} insert={insert} stop={stop} tip={tip && { of: tip.of, id }} />
+              ))}
+            </ul>
+          </Fragment>
         ))}
-      </ul>
+      </div>
       {!found.length && <Empty title={t('noMatches')} />}
       {tip && (
         <div className="doc" role="tooltip" id={id} style={{ top: tip.top, left: tip.left }}>

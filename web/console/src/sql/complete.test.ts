@@ -7,6 +7,7 @@ const column = (name: string) => ({ name, type: 'text', unit: '', description: `
 const schema: SQLSchema = {
   version: 1,
   questions: [],
+  groups: [],
   views: [
     { name: 'job_runs', description: 'Runs.', columns: ['run_id', 'job_name', 'status'].map(column) },
     { name: 'nodes', description: 'Nodes.', columns: ['node_id', 'http_addr'].map(column) },

@@ -13,4 +13,8 @@ export const chinese: Readonly<Record<string, string>> = {
   idle_slots: '有空闲 Slot 的节点',
   slower_than_usual: '本周耗时超过平时两倍的运行',
   target_differences: '本周目标端与源端的差异',
+  late_starts: '本周延迟启动的定时作业',
+  skipped_starts: '本周跳过的启动及原因',
+  failures_by_cause: '近 30 天导致失败最多的原因和连接',
+  work_per_job: '本周任务最繁忙的作业',
 }
