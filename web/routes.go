@@ -149,7 +149,7 @@ var APIRoutes = []APIRoute{
 	{del, "/cleanups/{cleanup}", auth.Operator, &api.DismissCleanup},
 	{post, "/saved-jobs/{name}/actions", auth.Operator, &api.ActOnSavedJob},
 	{post, "/saved-jobs/{name}/backfill", auth.Operator, &api.BackfillSavedJob},
-	{post, "/saved-job-actions", auth.Operator, &api.ActOnLabel},
+	{post, "/saved-job-actions", auth.Operator, &api.ActOnSavedJobs},
 	{get, "/next-starts", auth.Viewer, &api.PreviewSchedule},
 	{get, "/connection-types", auth.Viewer, &api.ListConnectionTypes},
 	{get, "/connections", auth.Viewer, &api.ListConnections},

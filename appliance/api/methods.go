@@ -80,7 +80,8 @@ var (
 	MethodSavedShow      = NewMethod[savedjob.Ref, savedjob.Details]("saved.show")
 	MethodSavedSave      = NewMethod[savedjob.Request, savedjob.Result]("saved.save")
 	MethodSavedAct       = NewMethod[savedjob.Action, savedjob.Job]("saved.act")
-	MethodSavedActLabel  = NewMethod[savedjob.LabelAction, savedjob.LabelResult]("saved.act.label")
+	MethodSavedActMany   = NewMethod[savedjob.BulkAction, savedjob.BulkResult]("saved.act.many")
+	MethodSavedSelect    = NewMethod[savedjob.Filter, []string]("saved.select")
 	MethodSavedBackfill  = NewMethod[savedjob.BackfillRequest, savedjob.BackfillResult]("saved.backfill")
 	MethodSavedDelete    = NewMethod[savedjob.RemoveRequest, savedjob.Removal]("saved.delete")
 	MethodSavedHoldings  = NewMethod[savedjob.RemoveRequest, savedjob.Removal]("saved.holdings")
@@ -90,6 +91,9 @@ var (
 	MethodScheduleSave   = NewMethod[ScheduleRequest, schedules.View]("schedule.save")
 	MethodSchedulePause  = NewMethod[ScheduleRequest, schedules.View]("schedule.pause")
 	MethodScheduleRemove = NewMethod[ScheduleRequest, savedjob.Removal]("schedule.remove")
+
+	// MethodSavedActLabel is MethodSavedActMany for Label and Action alone. Release 0.5.0 has only this one, and would ignore other fields.
+	MethodSavedActLabel = NewMethod[savedjob.BulkAction, savedjob.BulkResult]("saved.act.label")
 
 	// MethodSavedTriggers does nothing. Release 0.2.0 lacks the method, and would ignore the parameters of an action and new settings.
 	MethodSavedTriggers = NewMethod[Empty, Empty]("saved.triggers")

@@ -11,10 +11,10 @@ var repeatable = []interface{ Name() string }{
 	MethodJobDefinitions, MethodCheckpointShow, MethodCheckpointVerify, MethodSavedList, MethodSavedShow, MethodSavedHoldings,
 	MethodSavedTriggers, MethodCleanupList, MethodScheduleList, MethodConnectionList, MethodConnectionTest, MethodAlertList,
 	MethodUserList, MethodAbout, MethodNodes, MethodWarnings, MethodClusterStatus, MethodClusterRemoved, MethodRefuses,
-	MethodKeyStatus, MethodQuery, MethodAuthorityPlan, MethodInviteList, MethodConnectionTestHere,
+	MethodKeyStatus, MethodQuery, MethodAuthorityPlan, MethodInviteList, MethodConnectionTestHere, MethodSavedSelect,
 
 	// The node recognizes these by the request's operation ID or start key.
-	MethodJobSubmit, MethodJobRestore, MethodJobStart, MethodJobCompare,
+	MethodJobSubmit, MethodJobRestore, MethodJobStart, MethodJobCompare, MethodSavedActMany,
 
 	// These name the state to reach, and some of them cause the election that interrupts them.
 	MethodSetDesired, MethodClusterBackup, MethodClusterJoin, MethodClusterRemove, MethodClusterRetire, MethodClusterTransfer,

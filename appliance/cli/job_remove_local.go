@@ -40,13 +40,14 @@ func removeCommand(t *terminal, s *scope, output *string) *cobra.Command {
 		"seikan copy --follow: the job is canceled, and its next start begins anew. NAME may then be the ID of any of its runs.\n" +
 		"This machine stores no logins. They come from --file, from a named connection with the same URL, or as for psql from\n" +
 		"the URL, PGUSER, PGPASSWORD and ~/.pgpass. The rows in the target stay."
-	c.Example = "  seikan jobs remove orders -m cluster --dry-run\n  seikan jobs remove 871234567890123456\n  seikan jobs remove shop --file shop.conf"
+	c.Example = "  seikan jobs remove orders -m cluster --dry-run\n  seikan jobs remove --label trial -m cluster\n" +
+		"  seikan jobs remove 871234567890123456\n  seikan jobs remove shop --file shop.conf"
 	r.RemoveRequest = removalFlags(c)
 	f := c.Flags()
 	f.BoolVar(&r.dryRun, "dry-run", false, "only list what the job holds, and what removing it would release")
 	f.StringVar(&r.file, "file", "", "job `FILE` with the logins of a job of this machine")
 	f.StringArrayVarP(&r.variables, "variable", "i", nil, "set `key=value` for ${key} in that file (repeatable)")
-	return c
+	return acceptFilters(c, t, s, savedjob.Remove, &r, output)
 }
 
 // removeHere removes a schedule of this machine or, if there is none, a streaming job.

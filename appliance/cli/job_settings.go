@@ -108,39 +108,3 @@ func orderRequests(ctx context.Context, client *api.Client, requests []savedjob.
 	}
 	return ordered, err
 }
-
-// acceptLabel lets a command for one saved job take --label instead of the name.
-func acceptLabel(c *cobra.Command, t *terminal, s *scope, action string, output *string) *cobra.Command {
-	label := c.Flags().String("label", "", "instead of NAME, all jobs with this `LABEL`; those to which the action does not apply are skipped")
-	checkName, onName := c.Args, c.RunE
-	c.Args = func(c *cobra.Command, args []string) error {
-		switch {
-		case !c.Flags().Changed("label"):
-			return checkName(c, args)
-		case len(args) > 0 || c.Flags().Changed("variable") || c.Flags().Changed("start-over"):
-			return coded{exitUsage, errors.New("--label cannot be combined with a name, -i or --start-over")}
-		}
-		return nil
-	}
-	c.RunE = func(c *cobra.Command, args []string) error {
-		if !c.Flags().Changed("label") {
-			return onName(c, args)
-		}
-		if !s.cluster() {
-			return coded{exitUsage, errors.New("--label needs a cluster: add -m cluster")}
-		}
-		var result savedjob.LabelResult
-		a := savedjob.LabelAction{Label: *label, Action: action}
-		if err := ask(c.Context(), t, *s.clusterTarget, api.MethodSavedActLabel, a, &result); err != nil {
-			return withCode(err)
-		}
-		if *output == "json" {
-			return printJSON(t, result)
-		}
-		for _, skipped := range result.Skipped {
-			printNotes(t, fmt.Sprintf("skipped %s: %s", skipped.Name, skipped.Reason))
-		}
-		return printSaved(t, result.Jobs, *output)
-	}
-	return c
-}

@@ -111,8 +111,8 @@ func explainNotRun(err error, args []string, isFile bool) error {
 func (r *submission) runScripted(c *cobra.Command, t *terminal, p clusterTarget, args []string, output string) error {
 	ctx, given := c.Context(), c.Flags().Changed
 	switch {
-	case given("label"), given("start-over"), given("job-id"):
-		return coded{exitUsage, errors.New("--label, --start-over and --job-id cannot be combined with --key, or with --wait for a saved job")}
+	case givenFilter(c) != "", given("start-over"), given("job-id"):
+		return coded{exitUsage, errors.New("--label, other filters, --start-over and --job-id cannot be combined with --key, or with --wait for a saved job")}
 	case given("key") && r.key == "", strings.HasPrefix(r.key, "-"): // as from a variable that is not set
 		return coded{exitUsage, errors.New("--key is empty, or begins with a hyphen")}
 	}

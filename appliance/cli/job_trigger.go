@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -72,40 +71,18 @@ func triggerCommands(t *terminal, s *scope, output *string) savedJobCommands {
 	run.Flags().BoolVar(&startOver, "start-over", false, "discard the position and read everything again; rows deleted in the source meanwhile stay in the target")
 	run.Flags().StringArrayVarP(&variables, "variable", "i", nil,
 		"set `key=value` for a parameter of a saved job, or for ${key} in a file (repeatable)")
-	orLabel := func(what string, c *cobra.Command) *cobra.Command { return acceptLabel(c, t, s, what, output) }
+	orFilters := func(what string, c *cobra.Command) *cobra.Command { return acceptFilters(c, t, s, what, nil, output) }
 	unpause := func() *cobra.Command {
-		return orLabel(savedjob.Resume, one("unpause", "Let a paused job start runs again", pause(false), act(savedjob.Resume)))
+		return orFilters(savedjob.Resume, one("unpause", "Let a paused job start runs again", pause(false), act(savedjob.Resume)))
 	}
 	return savedJobCommands{
-		run: acceptFile(orLabel(savedjob.Run, run), t, s, &variables, output),
-		pause: orLabel(savedjob.Pause, one("pause", "Pause a saved job: a schedule starts nothing, a continuous job stops with a savepoint",
+		run: acceptFile(orFilters(savedjob.Run, run), t, s, &variables, output),
+		pause: orFilters(savedjob.Pause, one("pause", "Pause a saved job: a schedule starts nothing, a continuous job stops with a savepoint",
 			pause(true), act(savedjob.Pause))),
 		unpause: unpause(),
 		resume:  unpause(),
 		remove:  removeCommand(t, s, output),
 	}
-}
-
-// savedCommand is seikan jobs saved.
-func savedCommand(t *terminal, s *scope, output *string) *cobra.Command {
-	c := &cobra.Command{Use: "saved", Short: "List the saved jobs with their triggers", Args: cobra.NoArgs}
-	label := c.Flags().String("label", "", "list only the jobs with this `LABEL`")
-	c.RunE = func(c *cobra.Command, _ []string) (err error) {
-		var all []savedjob.Job
-		if s.cluster() {
-			err = ask(c.Context(), t, *s.clusterTarget, api.MethodSavedList, api.Empty{}, &all)
-		} else {
-			err = withSchedules(c.Context(), t, func(jobs *state.Jobs) (err error) {
-				all, err = savedjob.List(c.Context(), jobs, time.Now())
-				return err
-			})
-		}
-		if err != nil {
-			return err
-		}
-		return printSaved(t, savedjob.WithLabel(all, *label), *output)
-	}
-	return c
 }
 
 // tell returns a function that calls a method of the cluster with a name, and prints result with that name.

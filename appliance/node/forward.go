@@ -12,6 +12,8 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/mux"
 	"seikan/db/query"
+	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/submit"
 	"seikan/web"
 	consoleapi "seikan/web/api"
 	"seikan/web/forward"
@@ -21,6 +23,7 @@ import (
 const (
 	queryPath   = "/-/query"
 	editionPath = "/-/edition"
+	selectPath  = "/-/select"
 )
 
 // serveForwarded answers the calls that nodes without a replica forward, until ctx ends. Only nodes can connect.
@@ -45,6 +48,8 @@ func (s *Server) answerForwarded(w http.ResponseWriter, r *http.Request) {
 		answer = s.sql.Answer
 	case editionPath:
 		answer = s.answerEdition
+	case selectPath:
+		answer = s.answerSelect
 	default:
 		s.http.restHandlers.forwarded.Load().ServeHTTP(w, r)
 		return
@@ -110,4 +115,39 @@ func (s *Server) answerEdition(ctx context.Context, request []byte, out io.Write
 		return err
 	}
 	return json.NewEncoder(out).Encode(problem)
+}
+
+// selectJobs is savedjob.Service.Select. It asks a node that keeps the list of jobs, if this one does not.
+func (s *Server) selectJobs(ctx context.Context, f savedjob.Filter) (names []string, _ error) {
+	if err := f.Check(); err != nil {
+		return nil, err
+	}
+	if !s.http.forward.Needed() {
+		return s.http.restHandlers.console.Load().SelectSaved(ctx, f)
+	}
+	request, err := json.Marshal(f)
+	if err != nil {
+		return nil, err
+	}
+	answer, err := s.http.forward.Ask(ctx, selectPath, request)
+	if err == nil {
+		defer func() { _ = answer.Close() }() // it is only read
+		err = json.NewDecoder(answer).Decode(&names)
+	}
+	if err != nil {
+		return nil, submit.Conflict("no node that keeps the list of jobs has applied the filter, which requires release 0.6.0: %v", err)
+	}
+	return names, nil
+}
+
+func (s *Server) answerSelect(ctx context.Context, request []byte, out io.Writer) error {
+	var f savedjob.Filter
+	if err := json.Unmarshal(request, &f); err != nil {
+		return err
+	}
+	names, err := s.http.restHandlers.console.Load().SelectSaved(ctx, f)
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(out).Encode(names)
 }

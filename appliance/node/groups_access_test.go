@@ -89,6 +89,7 @@ var reservedMethods = map[string]string{
 	"rejected": `{"job_id":"$ID","action":"list"}`, "checkpoint.show": `{"key":{"JobID":"$ID"}}`,
 	"checkpoint.verify": `{"key":{"JobID":"$ID"}}`, "checkpoint.delete": `{"key":{"JobID":"$ID"}}`,
 	"saved.save": `{"name":"books"}`, "saved.act": `{"name":"books","action":"run"}`, "saved.backfill": `{"name":"books"}`,
+	"saved.act.many":  `{"names":["books"],"action":"remove","dry_run":true}`,
 	"saved.act.label": `{"names":["books"],"action":"run"}`, "saved.delete": `{"name":"books"}`, "saved.holdings": `{"name":"books"}`,
 	"saved.remove": `"books"`, "schedule.save": `{"times":"0 0 1 1 *","job":{"format":"hocon","text":$NAMED}}`,
 	"schedule.pause": `{"name":"books"}`, "schedule.remove": `{"name":"books"}`, "cleanup.dismiss": `"7"`, "connection.test": `"ledger"`,

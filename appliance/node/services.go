@@ -45,6 +45,7 @@ func (s *Server) startServices() {
 		Locate:   s.hosts.locateVersion,
 		TryPlan:  s.jobAPI.tryPlan,
 		Build:    s.services.Jobs.PlanVersion,
+		Select:   s.selectJobs,
 		Rejected: s.services.Rejected,
 		Alone:    func() bool { return len(s.leader.members()) == 1 },
 		Compare:  s.compareScheduled,

@@ -24,12 +24,13 @@ var tokenMethods = map[auth.Role][]named{
 		api.MethodAbout, api.MethodWarnings, api.MethodJob, api.MethodJobs, api.MethodJobsTables, api.MethodJobsFailing, api.MethodJobProgress,
 		api.MethodJobPipelines, api.MethodJobCheckpoints, api.MethodJobRuns, api.MethodJobEvents, api.MethodJobTables, api.MethodJobReport,
 		api.MethodJobSchema, api.MethodJobCutover, api.MethodSavedList, api.MethodSavedShow, api.MethodSavedTriggers, api.MethodCleanupList,
+		api.MethodSavedSelect,
 	},
 	auth.Operator: {
 		api.MethodJobSubmit, api.MethodJobRestore, api.MethodJobStart, api.MethodSetDesired, api.MethodJobSchemaDecide,
 		api.MethodJobCutoverRequest, api.MethodJobResync, api.MethodJobLogs, api.MethodRejected, api.MethodJobForget, api.MethodSavedSave,
-		api.MethodSavedAct, api.MethodSavedActLabel, api.MethodSavedBackfill, api.MethodSavedDelete, api.MethodSavedHoldings,
-		api.MethodSavedRemove, api.MethodCleanupDismiss,
+		api.MethodSavedAct, api.MethodSavedActLabel, api.MethodSavedActMany, api.MethodSavedBackfill, api.MethodSavedDelete,
+		api.MethodSavedHoldings, api.MethodSavedRemove, api.MethodCleanupDismiss,
 	},
 	auth.Admin: {
 		api.MethodJobMove, api.MethodClusterStatus, api.MethodNodes, api.MethodNodeDrain, api.MethodNodeTags, api.MethodClusterTransfer,

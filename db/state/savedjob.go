@@ -360,26 +360,35 @@ func (j *Jobs) auditOfSaved(ctx context.Context, s SavedJob, ofSchedule, action 
 func (j *Jobs) RemoveSavedJob(ctx context.Context, name string, cleanups ...Cleanup) error {
 	return j.do(ctx, "remove job "+name, func() ([]db.Statement, error) {
 		s, err := j.SavedJob(ctx, name)
-		if err = cmp.Or(err, CallerOf(ctx).Check(s.Owned())); err != nil {
-			return nil, err
-		}
-		deletions, err := j.Deletions(ctx, name)
 		if err != nil {
 			return nil, err
 		}
-		forgotten, err := j.forgetOutcomes(ctx, name)
-		if err != nil {
-			return nil, err
-		}
-		out := append(unchanged(s), db.S("DELETE FROM schedule WHERE name = ?", name))
-		out = append(out, forgotten...)
-		out = append(out, forgetSchemas(s)...)
-		out = append(out, j.endCleanups(CleanupCanceled, deletions...)...)
-		out = append(out, j.addCleanups(ctx, cleanups)...)
-		out = append(out, releaseFollowers(s)...)
-		out = append(out, db.S("DELETE FROM job_version WHERE name = ?", name), db.S("DELETE FROM table_check WHERE job_name = ?", name))
-		s.Change = PendingChange{}
-		out = append(out, s.updateChange()...)
-		return append(out, j.auditOfSaved(ctx, s, ScheduleRemoved, JobRemoved)...), nil
+		return j.removal(ctx, s, cleanups)
 	})
+}
+
+// removal returns the statements of RemoveSavedJob.
+func (j *Jobs) removal(ctx context.Context, s SavedJob, cleanups []Cleanup) ([]db.Statement, error) {
+	name := s.Name
+	if err := CallerOf(ctx).Check(s.Owned()); err != nil {
+		return nil, err
+	}
+	deletions, err := j.Deletions(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	forgotten, err := j.forgetOutcomes(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	out := append(unchanged(s), db.S("DELETE FROM schedule WHERE name = ?", name))
+	out = append(out, forgotten...)
+	out = append(out, forgetSchemas(s)...)
+	out = append(out, j.endCleanups(CleanupCanceled, deletions...)...)
+	out = append(out, j.addCleanups(ctx, cleanups)...)
+	out = append(out, releaseFollowers(s)...)
+	out = append(out, db.S("DELETE FROM job_version WHERE name = ?", name), db.S("DELETE FROM table_check WHERE job_name = ?", name))
+	s.Change = PendingChange{}
+	out = append(out, s.updateChange()...)
+	return append(out, j.auditOfSaved(ctx, s, ScheduleRemoved, JobRemoved)...), nil
 }

@@ -91,9 +91,6 @@ func listOperation[Out any](summary string, list func(context.Context, *state.Jo
 
 // The operations of saved jobs.
 var (
-	ListSummaries = Operation{Summary: "Lists jobs by name with their last runs, problems first.", Answer: JobSummaries{}, Do: (*API).jobSummaries, Query: append([]Parameter{
-		{"q", "Part of the name or of a table."}, {"show", "`attention`, `running`, `paused` or `unsaved`."}, {"trigger", "`manual`, `schedule`, `continuous` or `after`."},
-		labelParameter, {"connection", "Only the jobs that read or write with this connection."}}, paging...)}
 	ListSavedJobs = Operation{Summary: "Lists saved jobs.", Query: []Parameter{labelParameter, upstreamParameter}, Answer: []savedjob.Job{}, Do: (*API).savedJobs}
 	GetSavedJob   = serviceOperation("Shows a saved job with its file, secrets hidden.", func(c *Call, s Services, _ none) (savedjob.Details, error) {
 		version, err := strconv.ParseInt(cmp.Or(c.QueryParam("version"), "0"), 10, 64)
@@ -116,10 +113,6 @@ var (
 		a.Name = c.Param("name")
 		return s.Saved.Act(c.ctx(), a)
 	})
-	ActOnLabel = serviceOperation("Pauses, resumes or runs the saved jobs with a label or with the given names, and names those that it skips.",
-		func(c *Call, s Services, a savedjob.LabelAction) (savedjob.LabelResult, error) {
-			return s.Saved.ActOnLabel(c.ctx(), a)
-		})
 	BackfillSavedJob = serviceOperation("Runs a saved job for each of its scheduled starts in a range of dates, or lists these runs.",
 		func(c *Call, s Services, r savedjob.BackfillRequest) (savedjob.BackfillResult, error) {
 			r.Name = c.Param("name")

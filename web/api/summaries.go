@@ -45,11 +45,15 @@ type JobSummaries struct {
 	Counts map[string]int `json:"counts"` // of all, attention, running, paused and unsaved
 	Total  int            `json:"total"`
 	Next   string         `json:"next"`
+	// Matches are all jobs that Total counts, on request.
+	Matches []JobMatch `json:"matches,omitempty"`
 	// The other fields do not depend on the filters.
 	AllJobs     int      `json:"all_jobs"`
 	AllRuns     int      `json:"all_runs"`
 	Labels      []string `json:"labels"`      // to choose from as filters
 	Connections []string `json:"connections"` // likewise
+	// Pauses are the bulk pauses that can be undone, the newest first.
+	Pauses []savedjob.BulkPause `json:"pauses"`
 }
 
 const lastRuns = 12
@@ -150,8 +154,6 @@ func (s *JobSummary) addRun(r *listed) {
 	}
 }
 
-var summaryGroups = []string{"attention", "running", "paused", "unsaved"}
-
 func (s *JobSummary) in(group string) bool {
 	switch group {
 	case "attention":
@@ -203,39 +205,16 @@ func (s *JobSummary) place() rowCursor {
 	return p
 }
 
-// summaryFilter selects jobs. Empty fields select all.
-type summaryFilter struct {
-	q          string // in lower case
-	trigger    string
-	label      string
-	connection string
-}
-
-func (f summaryFilter) matches(s *JobSummary) bool {
-	switch {
-	case f.trigger != "" && (s.Saved == nil || s.Saved.Trigger != f.trigger),
-		f.label != "" && (s.Saved == nil || !s.Saved.HasLabel(f.label)),
-		f.connection != "" && !slices.Contains(s.Connections(), f.connection):
-		return false
-	}
-	return strings.Contains(s.text, f.q)
-}
-
 func (a *API) jobSummaries(c *Call) error {
-	show, showErr := oneOf(c, "show", summaryGroups...)
-	trigger, triggerErr := oneOf(c, "trigger", savedjob.Manual, savedjob.Scheduled, savedjob.Continuous, savedjob.After)
+	f, filterErr := jobFilterOf(c)
+	withMatches, matchesErr := c.queryFlag("matches")
 	p, pageErr := pageOf(c, "status")
 	facts, err := a.readSummaryFacts(c.ctx())
-	if err = cmp.Or(showErr, triggerErr, pageErr, err); err != nil {
+	if err = cmp.Or(filterErr, matchesErr, pageErr, err); err != nil {
 		return err
 	}
-	f := summaryFilter{
-		q:          strings.ToLower(c.QueryParam("q")),
-		trigger:    trigger,
-		label:      c.QueryParam("label"),
-		connection: c.QueryParam("connection"),
-	}
-	out := listSummaries(summarize(facts), f, show, p)
+	out := listSummaries(summarize(facts), f, p, withMatches)
+	out.Pauses = savedjob.BulkPauses(facts.saved)
 	out.AllRuns = len(facts.runs)
 	var shown []*Job
 	for _, s := range out.Jobs {
@@ -249,8 +228,8 @@ func (a *API) jobSummaries(c *Call) error {
 	return c.answer(out)
 }
 
-// listSummaries returns a page of the jobs that match a filter and are in the group show.
-func listSummaries(all []*JobSummary, f summaryFilter, show string, p page) JobSummaries {
+// listSummaries returns a page of the jobs that match a filter.
+func listSummaries(all []*JobSummary, f savedjob.Filter, p page, withMatches bool) JobSummaries {
 	out := JobSummaries{Jobs: []JobSummary{}, Counts: map[string]int{}, AllJobs: len(all), Labels: []string{}, Connections: []string{}}
 	var found []*JobSummary
 	for _, s := range all {
@@ -258,16 +237,16 @@ func listSummaries(all []*JobSummary, f summaryFilter, show string, p page) JobS
 		if s.Saved != nil {
 			out.Labels = append(out.Labels, s.Saved.LabelList()...)
 		}
-		if !f.matches(s) {
+		if !s.matches(f) {
 			continue
 		}
 		out.Counts["all"]++
-		for _, group := range summaryGroups {
+		for _, group := range savedjob.Shows {
 			if s.in(group) {
 				out.Counts[group]++
 			}
 		}
-		if s.in(show) {
+		if s.in(f.Show) {
 			found = append(found, s)
 		}
 	}
@@ -277,6 +256,9 @@ func listSummaries(all []*JobSummary, f summaryFilter, show string, p page) JobS
 	out.Connections = slices.Compact(out.Connections)
 	slices.SortFunc(found, func(a, b *JobSummary) int { return a.place().compare(b.place()) })
 	out.Total = len(found)
+	if withMatches {
+		out.Matches = matchesOf(found)
+	}
 	found, out.Next = cut(found, p, (*JobSummary).place)
 	for _, s := range found {
 		out.Jobs = append(out.Jobs, *s)

@@ -26,7 +26,7 @@ func TestOpenProblemsOutlastRunsAndPauses(t *testing.T) {
 		schemas:  []state.WaitingSchemaChanges{{JobID: "4", Tables: 2}},
 	})
 	var names []string
-	jobs := listSummaries(all, summaryFilter{}, "attention", page{limit: 10}).Jobs
+	jobs := listSummaries(all, savedjob.Filter{Show: "attention"}, page{limit: 10}, false).Jobs
 	for _, j := range jobs {
 		names = append(names, j.Name)
 	}

@@ -30,6 +30,8 @@ const (
 	SeaTunnelBehavior Feature = "0.6.0"
 	// BuiltInAuthority lets a cluster issue the certificates of its nodes. An older node would be locked out.
 	BuiltInAuthority Feature = "0.6.0"
+	// UndoablePauses records in each job which bulk pause has paused it. An older node would forget that.
+	UndoablePauses Feature = "0.6.0"
 )
 
 // The features of 0.5.0.

@@ -178,7 +178,12 @@ func (r *removal) releaseSlots(ctx context.Context) error {
 	defer cancel()
 	for _, slot := range slots {
 		f := r.examineSlot(ctx, servers, slot.ReplicationSlot, known, r.Name)
+		f.others = slices.DeleteFunc(f.others, func(other usedSlot) bool { return r.isGone(other.job) })
 		outcome, reason := f.decide(slot.ReplicationSlot)
+		held := Holding{Kind: string(state.CleanupSlot), Name: slot.Name, Server: slot.Server, Outcome: outcome}
+		if f.found.Exists && r.exceedsReview(held) { // it has become free this very moment
+			return errNotReviewed
+		}
 		if !r.dryRun {
 			outcome, reason = releaseSlot(servers, slot.ReplicationSlot, f)
 		}

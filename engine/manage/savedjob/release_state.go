@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
+	"slices"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
@@ -115,6 +116,7 @@ func (r *removal) listDeletions(ctx context.Context) error {
 
 func (r *removal) listFollowers(ctx context.Context) (err error) {
 	r.Followers, err = r.followersOf(ctx, r.job)
+	r.Followers = slices.DeleteFunc(r.Followers, r.isGone)
 	for _, name := range r.Followers {
 		r.Holdings = append(r.Holdings, Holding{Kind: "follower", Name: name, Outcome: Released,
 			Reason: "it runs after this job, and becomes manual"})

@@ -72,48 +72,80 @@ type removal struct {
 	runs     []state.Job // without their texts, the newest first
 	running  bool        // a run has not ended, or with dryRun would not end
 	cleanups []state.Cleanup
+
+	// These are set for a bulk action.
+	gone     []JobRemoval            // of a dry run: the jobs that would be removed before
+	reviewed *JobRemoval             // nothing else may be released
+	record   func() state.BulkRecord // to store with the removal
 }
 
 // PlanRemoval returns what Remove would do, and changes nothing.
 func (v *Service) PlanRemoval(ctx context.Context, request RemoveRequest) (Removal, error) {
-	if err := v.Jobs.CheckJob(ctx, request.Name); err != nil {
-		return Removal{}, err
-	}
-	s, f, err := v.read(ctx, request.Name)
-	if err != nil {
-		return Removal{}, err
-	}
-	r := &removal{Service: v, RemoveRequest: request, dryRun: true, job: s, running: f.Running && !s.Continuous}
-	err = r.release(ctx)
+	r := &removal{Service: v, RemoveRequest: request}
+	err := r.plan(ctx)
 	return r.Removal, err
+}
+
+func (r *removal) plan(ctx context.Context) error {
+	if err := r.Jobs.CheckJob(ctx, r.Name); err != nil {
+		return err
+	}
+	s, f, err := r.read(ctx, r.Name)
+	if err != nil {
+		return err
+	}
+	r.dryRun = true
+	r.job, r.running = s, f.Running && !s.Continuous
+	return r.release(ctx)
 }
 
 // Remove deletes a saved job and its versions, and releases what the job has created and no other job uses. A continuous run
 // stops with a savepoint; other runs continue. What cannot be released yet becomes a cleanup, and is not an error.
 func (v *Service) Remove(ctx context.Context, request RemoveRequest) (Removal, error) {
-	if err := v.Jobs.CheckJob(ctx, request.Name); err != nil {
-		return Removal{}, err
-	}
-	s, err := v.Jobs.SavedJob(ctx, request.Name)
-	if err == nil && s.Continuous {
-		_, err = v.Act(ctx, Action{Name: request.Name, Action: Pause})
-	}
-	if err != nil {
-		return Removal{}, err
-	}
 	r := &removal{Service: v, RemoveRequest: request}
+	err := r.remove(ctx)
+	return r.Removal, err
+}
+
+func (r *removal) remove(ctx context.Context) error {
+	if err := r.Jobs.CheckJob(ctx, r.Name); err != nil {
+		return err
+	}
+	if err := r.pauseContinuous(ctx); err != nil {
+		return err
+	}
 	if err := r.awaitStop(ctx); err != nil {
-		return Removal{}, err
+		return err
 	}
-	if err := r.release(ctx); err != nil { // first, so that an interrupted removal can be repeated
-		return r.Removal, err
+	if err := r.checkReview(ctx); err != nil {
+		return err
 	}
-	err = v.Jobs.RemoveSavedJob(ctx, r.Name, r.cleanups...)
+	err := r.release(ctx) // first, so that an interrupted removal can be repeated
+	switch {
+	case err != nil:
+	case r.reviewed != nil:
+		err = r.Jobs.RemoveSeenJob(ctx, r.job, r.record(), r.cleanups...)
+	default:
+		err = r.Jobs.RemoveSavedJob(ctx, r.Name, r.cleanups...)
+	}
 	if err == nil {
 		r.recordSlots(ctx)
-		v.forgetDeliveries(ctx, r.Name)
+		r.forgetDeliveries(ctx, r.Name)
 	}
-	return r.Removal, err
+	return err
+}
+
+// pauseContinuous pauses the job if it is continuous, unless its review is outdated already.
+func (r *removal) pauseContinuous(ctx context.Context) error {
+	s, err := r.Jobs.SavedJob(ctx, r.Name)
+	if err != nil || !s.Continuous {
+		return err
+	}
+	if err := r.checkReview(ctx); err != nil {
+		return err
+	}
+	_, err = r.Act(ctx, Action{Name: r.Name, Action: Pause})
+	return err
 }
 
 // awaitStop reads the job, and gives a continuous run some time to stop if its state is to be released.

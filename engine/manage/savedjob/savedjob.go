@@ -9,6 +9,7 @@
 // What has to wait, including the deletions that a change requests (deletions.go), is a cleanup for the master (cleanup.go).
 // settings.go has the triggers, parameters.go the values that each start fills in, and backfill.go the checks of a backfill.
 // coverage.go gathers the facts about periods, and delivered.go keeps them beyond a restore of the state.
+// bulk.go applies an action to several jobs, which filter.go helps to choose.
 // duplicate.go keeps the duplicate of a job apart from the original.
 //
 // A start must never happen twice, although any node may take a step: the run and the changed saved job are stored in
@@ -57,7 +58,9 @@ type Service struct {
 	// PlanFile plans a file on this node as a new run would be planned.
 	PlanFile func(context.Context, *job.File) (*plan.Plan, error)
 	// Build plans a job on this node without starting it.
-	Build    func(context.Context, state.Job) (*plan.Plan, error)
+	Build func(context.Context, state.Job) (*plan.Plan, error)
+	// Select returns the names of the saved jobs that the list of jobs has for a filter.
+	Select   func(context.Context, Filter) ([]string, error)
 	Rejected *rejected.Service // also for its checkpoint storage
 	Alone    func() bool       // reports whether the cluster has only this node
 	Now      func() time.Time
@@ -90,6 +93,8 @@ type Job struct {
 	MissingSinceMS int64 `json:"missing_since_ms,omitempty"`
 	// Health is zero if a node of release 0.5.0 has answered.
 	Health condition.Health `json:"health"`
+
+	running bool // whoever has started it
 }
 
 // view returns a saved job with its present health.
@@ -113,6 +118,7 @@ func viewOf(s state.SavedJob, o state.Outcome, f schedule.Facts) Job {
 		Queued:   len(s.Queued.Starts()) + schedule.Backlog(s, f),
 		Given:    s.Origin.Given.Values(),
 		Backfill: progressOf(s.Backfill),
+		running:  f.Running,
 		Health:   condition.HealthOf(s, o, f),
 	}
 	if s.JobID != "" {

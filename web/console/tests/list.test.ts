@@ -7,8 +7,7 @@ import { addConnection, type Database, seikan, uniqueName } from './postgres'
 const open = useBrowser()
 const inHalfAYear = `0 2 1 ${((new Date().getMonth() + 6) % 12) + 1} *`
 
-const table = (name: string, rows: number) =>
-  `CREATE TABLE ${name} (id int PRIMARY KEY); INSERT INTO ${name} SELECT generate_series(1, ${rows});`
+const table = (name: string, rows: number) => `CREATE TABLE ${name} (id int PRIMARY KEY); INSERT INTO ${name} SELECT generate_series(1, ${rows});`
 
 const sink = (to: Database, name: string) =>
   `sink { Jdbc { connection = "${to.name}", generate_sink_sql = true, database = "${to.name}", table = "public.${name}" } }`
@@ -30,7 +29,7 @@ async function save(prefix: string, text: string, settings: object): Promise<str
     body: JSON.stringify({ name, text, ...settings }),
   })
   expect(answer.status, await answer.text()).toBe(200)
-  onTestFinished(() => void seikan('job', 'remove', name))
+  onTestFinished(() => void seikan('job', 'remove', '--match', name, '--yes'))
   return name
 }
 
@@ -124,5 +123,30 @@ test('a job is found by label and connection, jobs are run and paused together, 
   await page.getByRole('row').filter({ has: inLake }).getByRole('link', { name: 'public.items' }).click()
   await page.getByRole('group', { name: 'Written by' }).getByRole('link', { name: items }).getByText(shop.name).waitFor()
   await isAccessible(page)
+
+  // Undoing a pause leaves the job that was paused before it, also after a reload.
+  await visit(page, '/jobs')
+  await page.getByRole('combobox', { name: 'Connection' }).selectOption({ label: `Writes to ${warehouse.name}` })
+  await expect.poll(names).toEqual([orders, stock])
+  await page.getByRole('checkbox', { name: 'Select all jobs' }).check()
+  await press('Pause…')
+  await press('Pause job')
+  await notice(`1 job paused. Skipped, already paused: ${stock}.`)
+  await page.reload()
+  await page.getByRole('button', { name: 'Undo pause…' }).first().click()
+  await press('Resume job')
+  await notice('1 job resumed.')
+  await row(orders).getByText('Paused', { exact: true }).waitFor({ state: 'hidden' })
+  await row(stock).getByText('Paused', { exact: true }).waitFor()
+
+  // The first answer to the deletion is lost.
+  await page.getByRole('checkbox', { name: 'Select all jobs' }).check()
+  await press('Delete…')
+  await page.getByRole('dialog', { name: 'Delete 2 jobs?' }).getByText(`Replication slot ${shop.name}`).waitFor()
+  await isAccessible(page)
   expect(errors).toEqual([])
+  await page.route('**/saved-job-actions', route => route.fetch().then(() => route.abort()), { times: 1 })
+  await press('Delete 2 jobs')
+  await notice('2 jobs deleted.')
+  await expect.poll(() => shop.query(`SELECT count(*) FROM pg_replication_slots WHERE slot_name = '${shop.name}'`)).toBe('0')
 })

@@ -11,7 +11,7 @@ import { BackfillDialog } from '../saved/BackfillDialog'
 import { defaultsOf } from '../saved/parameters'
 import { RunDialog } from '../saved/RunDialog'
 import { actOn, editorPath, editPath, savedPath } from '../saved/saved'
-import { useActOnJobs } from './bulk/actOnJobs'
+import { useActAtOnce } from './bulk/Outcome'
 import { useText } from './text'
 
 /** What can be done with a job from its row. */
@@ -61,7 +61,7 @@ export function JobMenu({ job: { name, saved, last } }: { job: JobSummary }) {
 
 /** Starts a saved job. If its file has parameters, a dialog asks for them first. */
 function useRunNow(name: string) {
-  const { act } = useActOnJobs()
+  const { act, outcome } = useActAtOnce()
   const [asked, ask] = useState<{ job: SavedDetails; backfill?: boolean }>()
   const close = () => ask(undefined)
   const run = async () => {
@@ -73,7 +73,7 @@ function useRunNow(name: string) {
       notifyUntilClosed((failed as Error).message)
     }
   }
-  if (!asked) return { run }
+  if (!asked) return { run, dialog: outcome }
   const { job, backfill } = asked
   const dialog = backfill ? (
     <BackfillDialog job={job} close={close} />

@@ -1,18 +1,25 @@
 import './jobs.css'
 
-import { useMemo, useState } from 'react'
+import { lazy, Suspense, useMemo, useState } from 'react'
 import { Link } from 'react-router'
 
 import { Empty, Failure } from '../components/Blank'
 import { Table } from '../components/Table'
 import { JobsBulk } from './bulk/JobsBulk'
-import { SelectionContext, useSelection } from './bulk/selection'
+import { useJobSelection } from './bulk/jobSelection'
+import { Pauses } from './bulk/Pauses'
+import { SelectionContext } from './bulk/selection'
 import { Starts } from './Starts'
 import { idOf, inOrder } from './summary'
 import { useSummaryColumns } from './summaryColumns'
 import { SummaryFilter } from './SummaryFilter'
 import { given, useSummaries } from './summaryList'
 import { useText } from './text'
+
+const RemoveDialog = lazy(async () => ({ default: (await import('./bulk/RemoveDialog')).RemoveDialog }))
+
+/** The list shows so many bulk pauses, unless it is that of the paused jobs. */
+const newestPauses = 2
 
 /** One row for each job, problems first. */
 export function Summaries() {
@@ -22,10 +29,12 @@ export function Summaries() {
   // Rows keep their order under the pointer, or a click could pause another job.
   const [order, setOrder] = useState<string[]>([])
   const rows = useMemo(() => data && inOrder(data.jobs, order), [data, order])
-  const [selection, selected] = useSelection(rows, idOf)
+  const { selection, selected, drop } = useJobSelection(rows, data?.total ?? 0, given({ ...filters, cursor: '' }))
+  const [toRemove, setToRemove] = useState<readonly string[]>()
   if (error && !data) return <Failure title={t('failedToLoad')} error={error} retry={() => void refetch()} />
-  if (data?.all_jobs === 0) return <Starts />
+  if (data?.all_jobs === 0 && !toRemove) return <Starts />
   const page = (cursor: string) => ({ search: new URLSearchParams(given({ ...filters, cursor })).toString() })
+  const pauses = (data?.pauses ?? []).filter(({ id }, i) => (filters.pause ? id === filters.pause : filters.show === 'paused' || i < newestPauses))
   const noMatches = (
     <Empty title={t('noMatches')}>
       <p>{t('noMatchesHint')}</p>
@@ -41,13 +50,16 @@ export function Summaries() {
           <JobsBulk
             selected={selected}
             labels={data?.labels ?? []}
-            onOtherPages={data && selection.all ? data.total - data.jobs.length : 0}
+            elsewhere={selected.length - (rows ?? []).filter(job => selection.ids.has(idOf(job))).length}
+            remove={setToRemove}
             clear={() => selection.pickAll(false)}
           />
         ) : (
           <SummaryFilter list={data} filters={filters} change={change} />
         )}
       </div>
+      <Pauses pauses={pauses} />
+      <Suspense>{toRemove && <RemoveDialog names={toRemove} removed={drop} close={() => setToRemove(undefined)} />}</Suspense>
       <div onPointerEnter={() => setOrder(rows?.map(idOf) ?? [])} onPointerLeave={() => setOrder([])}>
         <SelectionContext value={selection}>
           <Table className="job-rows" label={t('title')} columns={columns} rows={rows} id={idOf} sort="status" empty={noMatches} />

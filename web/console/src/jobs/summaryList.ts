@@ -3,7 +3,7 @@ import { useLocation } from 'react-router'
 import { useGet } from '../api/queries'
 import { useFilters } from '../components/filters'
 
-const names = ['q', 'show', 'trigger', 'label', 'connection', 'cursor'] as const
+const names = ['q', 'show', 'trigger', 'label', 'connection', 'reads', 'writes', 'cause', 'pause', 'cursor'] as const
 
 /** What the URL says about the list of jobs. */
 export type SummaryFilters = Record<(typeof names)[number], string>

@@ -18,13 +18,39 @@ export type Holding = components['schemas']['SavedHolding']
 /** Whether a holding is a replication slot. */
 export const isSlot = (holding: Holding) => holding.kind === 'replication_slot'
 
+/** What the cluster keeps for a job, and deletes only on request. */
+export const isPurgeable = (holding: Holding) => ['cursors', 'rejected_rows', 'alert_rule'].includes(holding.kind)
+
 /** The table of what a job holds. */
 export function Holdings({ job, holdings }: { job: SavedDetails; holdings: readonly Holding[] }) {
+  return (
+    <HoldingsTable>
+      <Rows job={job} holdings={holdings} />
+    </HoldingsTable>
+  )
+}
+
+/** The table of what several jobs hold. Those that hold only their versions come last, together. */
+export function HoldingsOfJobs({ jobs }: { jobs: readonly { name: string; holdings?: Holding[] }[] }) {
+  const format = useFormat()
+  const holdsMore = (job: (typeof jobs)[number]) => job.holdings?.some(holding => holding.kind !== 'versions')
+  const plain = jobs.filter(job => !holdsMore(job))
+  const count = plain.reduce((sum, job) => sum + (job.holdings?.[0]?.count ?? 0), 0)
+  return (
+    <HoldingsTable className="table-wrap of-jobs">
+      {jobs.filter(holdsMore).map(({ name, holdings = [] }) => (
+        <Rows key={name} title={name} holdings={holdings} />
+      ))}
+      {plain.length > 0 && <Rows title={format.list(plain.map(job => job.name))} holdings={[{ kind: 'versions', count, outcome: 'released' }]} />}
+    </HoldingsTable>
+  )
+}
+
+function HoldingsTable({ className = 'table-wrap', children }: { className?: string; children: ReactNode }) {
   const t = useText()
-  const dropsSlot = holdings.some(holding => isSlot(holding) && holding.outcome !== 'kept')
   return (
     // eslint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the keyboard scrolls it
-    <div className="table-wrap" tabIndex={0} role="region" aria-label={t('holdings')}>
+    <div className={className} tabIndex={0} role="region" aria-label={t('holdings')}>
       <table className="holds">
         <thead>
           <tr>
@@ -32,24 +58,38 @@ export function Holdings({ job, holdings }: { job: SavedDetails; holdings: reado
             <th>{t('whenYouDelete')}</th>
           </tr>
         </thead>
-        <tbody>
-          {holdings.map((holding, i) => (
-            <tr key={i}>
-              <td>
-                <Held job={job} holding={holding} dropsSlot={dropsSlot} />
-              </td>
-              <td className="nowrap">
-                <Outcome holding={holding} />
-              </td>
-            </tr>
-          ))}
-        </tbody>
+        {children}
       </table>
     </div>
   )
 }
 
-function Held({ job, holding, dropsSlot }: { job: SavedDetails; holding: Holding; dropsSlot: boolean }) {
+function Rows({ job, title, holdings }: { job?: SavedDetails; title?: string; holdings: readonly Holding[] }) {
+  const dropsSlot = holdings.some(holding => isSlot(holding) && holding.outcome !== 'kept')
+  return (
+    <tbody>
+      {title && (
+        <tr>
+          <th colSpan={2} scope="rowgroup" translate="no">
+            {title}
+          </th>
+        </tr>
+      )}
+      {holdings.map((holding, i) => (
+        <tr key={i}>
+          <td>
+            <Held job={job} holding={holding} dropsSlot={dropsSlot} />
+          </td>
+          <td className="nowrap">
+            <Outcome holding={holding} />
+          </td>
+        </tr>
+      ))}
+    </tbody>
+  )
+}
+
+function Held({ job, holding, dropsSlot }: { job?: SavedDetails; holding: Holding; dropsSlot: boolean }) {
   const t = useText()
   const format = useFormat()
   const { kind, name = '', server = '', count = 0, bytes = 0, outcome, reason, statement } = holding
@@ -67,7 +107,7 @@ function Held({ job, holding, dropsSlot }: { job: SavedDetails; holding: Holding
     case 'cursors':
       return lines(t('cursors'), t(outcome === 'kept' ? 'cursorsKept' : 'cursorsDeleted'))
     case 'rejected_rows': {
-      const link = <Link to={`/jobs/${job.last_job_id}#problems`}>{t('viewRejected')}</Link>
+      const link = job ? <Link to={`/jobs/${job.last_job_id}#problems`}>{t('viewRejected')}</Link> : ''
       return lines(t('rejectedRows', { count }), t.rich('neverWritten', { link }))
     }
     case 'alert_rule':
@@ -75,7 +115,7 @@ function Held({ job, holding, dropsSlot }: { job: SavedDetails; holding: Holding
     case 'deletion':
       return t(`held_${kind}`, { name })
     case 'versions':
-      return lines(t('versions', { count }), <DownloadFile job={job} />)
+      return lines(t('versions', { count }), job && <DownloadFile job={job} />)
     case 'target_state':
       return lines(t('held_target_state'), reason)
   }

@@ -12,14 +12,11 @@ import { notify, notifyUntilClosed } from '../components/Notice'
 import { useFormat } from '../i18n/format'
 import { useLanguage } from '../i18n/language'
 import { Bones } from '../job/Bones'
-import { type Holding, Holdings, isSlot } from '../review/Holdings'
+import { type Holding, Holdings, isPurgeable, isSlot } from '../review/Holdings'
 import { Effect, Warning } from '../review/parts'
 import { isRunning } from '../review/plan'
 import { useText } from '../review/text'
 import { pinned } from '../review/usePlan'
-
-/** What the cluster keeps for a job, and deletes only on request. */
-const isPurgeable = (holding: Holding) => ['cursors', 'rejected_rows', 'alert_rule'].includes(holding.kind)
 
 /** Lists what a saved job holds, and deletes the job. What cannot be released yet becomes an issue on the overview. */
 export function RemoveJob({ job, close }: { job: SavedDetails; close: () => void }) {

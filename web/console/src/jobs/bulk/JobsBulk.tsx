@@ -1,35 +1,37 @@
-import { LockIcon, type LucideIcon, PauseIcon, PlayIcon, RotateCcwIcon, TagIcon } from 'lucide-react'
+import { LockIcon, type LucideIcon, PauseIcon, PlayIcon, RotateCcwIcon, TagIcon, Trash2Icon } from 'lucide-react'
 import { useState } from 'react'
 
-import type { JobSummary } from '../../api/client'
 import { mayAct, useAccess } from '../../shell/access'
-import { useActOnJobs } from './actOnJobs'
+import { ActionDialog } from './ActionDialog'
+import type { Match } from './jobSelection'
 import { LabelDialog } from './LabelDialog'
-import { PauseDialog } from './PauseDialog'
+import { useActAtOnce } from './Outcome'
 import { useText } from './text'
 
 interface Props {
-  selected: readonly JobSummary[]
+  selected: readonly Match[]
   /** The labels that jobs have, as suggestions. */
   labels: readonly string[]
-  /** How many jobs match the filters, but are on other pages. */
-  onOtherPages: number
+  /** How many of the selected jobs the page does not show. */
+  elsewhere: number
+  /** Opens the dialog that deletes them, which outlives the selection. */
+  remove: (names: readonly string[]) => void
   clear: () => void
 }
 
 /** What can be done with the selected jobs. They stay selected, so that paused jobs can be resumed together. */
-export function JobsBulk({ selected, labels, onOtherPages, clear }: Props) {
+export function JobsBulk({ selected, labels, elsewhere, remove, clear }: Props) {
   const t = useText()
   const may = mayAct(useAccess().data, 'operator')
-  const { act, busy } = useActOnJobs()
+  const { act, busy, outcome } = useActAtOnce()
   const [dialog, setDialog] = useState<'pause' | 'label'>()
   const close = () => setDialog(undefined)
   const names = selected.map(job => job.name)
-  const saved = selected.flatMap(job => job.saved ?? [])
-  const active = saved.filter(job => job.trigger !== 'manual' && !job.paused)
-  const interrupts = active.some(job => job.trigger === 'continuous')
+  const triggers = new Set(selected.flatMap(job => job.trigger ?? []))
+  const interrupts = triggers.has('continuous')
   const pause = () => (interrupts ? setDialog('pause') : act('pause', names))
-  const noneSaved = !saved.length && t('noneSaved')
+  const noneSaved = !triggers.size && t('noneSaved')
+  const noTrigger = [...triggers].every(trigger => trigger === 'manual') && t('noneTriggered')
 
   const button = (icon: LucideIcon, text: string, onClick: () => void, whyNot: string | false) => {
     const Icon = may ? icon : LockIcon
@@ -44,17 +46,19 @@ export function JobsBulk({ selected, labels, onOtherPages, clear }: Props) {
   return (
     <div className="job-actions" role="group" aria-label={t('selected', { count: selected.length })}>
       <span className="strong">{t('selected', { count: selected.length })}</span>
-      {button(PauseIcon, t(interrupts ? 'pauseAsk' : 'pause'), pause, !active.length && t('noneActive'))}
-      {button(RotateCcwIcon, t('resume'), () => act('resume', names), !saved.some(job => job.paused) && t('nonePaused'))}
+      {button(PauseIcon, t(interrupts ? 'pauseAsk' : 'pause'), pause, noTrigger)}
+      {button(RotateCcwIcon, t('resume'), () => act('resume', names), noTrigger)}
       {button(PlayIcon, t('run'), () => act('run', names), noneSaved)}
       {button(TagIcon, t('addLabel'), () => setDialog('label'), noneSaved)}
-      {onOtherPages > 0 && <span className="waiting">{t('onOtherPages', { count: onOtherPages })}</span>}
+      {button(Trash2Icon, t('remove'), () => remove(names), noneSaved)}
+      {elsewhere > 0 && <span className="dim">{t('elsewhere', { count: elsewhere })}</span>}
       {!may && <span className="dim">{t('needsOperator')}</span>}
       <button className="btn quiet push" onClick={clear}>
         {t('clear')}
       </button>
-      {dialog === 'pause' && <PauseDialog names={names} close={close} />}
+      {dialog === 'pause' && <ActionDialog action="pause" names={names} close={close} />}
       {dialog === 'label' && <LabelDialog selected={selected} labels={labels} close={close} />}
+      {outcome}
     </div>
   )
 }

@@ -1,5 +1,5 @@
 /** What the API does with several saved jobs at once. */
-export type JobsAction = 'pause' | 'resume' | 'run'
+export type JobsAction = 'pause' | 'resume' | 'run' | 'label' | 'remove'
 
 /** A job to which an action does not apply. */
 export interface Skipped {
@@ -8,7 +8,19 @@ export interface Skipped {
   code?: string
 }
 
-const codes = ['not_saved', 'manual', 'paused', 'not_paused', 'running', 'follows', 'paused_continuous', 'group'] as const
+const codes = [
+  'not_saved',
+  'manual',
+  'paused',
+  'not_paused',
+  'other_pause',
+  'running',
+  'follows',
+  'paused_continuous',
+  'labeled',
+  'not_reviewed',
+  'group',
+] as const
 type Code = (typeof codes)[number]
 
 /** The names of the skipped jobs for each reason that the console has words for, and the jobs with another reason. */
