@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"io"
 	"time"
+
+	"seikan/engine/foundation/cause"
 )
 
 // The errors that an *Error may wrap.
@@ -101,6 +103,8 @@ type Error struct {
 	Err  error
 	// Denied is set by object stores if the account lacks a permission.
 	Denied bool
+	// LoginRejected is set by object stores if the server does not accept the credentials.
+	LoginRejected bool
 }
 
 // Error is the text for users, with the hint.
@@ -114,6 +118,14 @@ func (e *Error) Error() string {
 
 // IsAboutSetup reports whether a permission or a setting must change, so that the text is not about rows.
 func (e *Error) IsAboutSetup() bool { return e.Denied || e.Hint != "" }
+
+// CauseFacts implements cause.Carrier.
+func (e *Error) CauseFacts() cause.Facts {
+	if e.LoginRejected {
+		return cause.Facts{Code: cause.LoginRejected}
+	}
+	return cause.Facts{}
+}
 
 // Unwrap returns Err.
 func (e *Error) Unwrap() error { return e.Err }

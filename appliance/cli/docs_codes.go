@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"seikan/engine/foundation/cause"
 	"seikan/engine/jobfile/conf"
 )
 
@@ -18,6 +19,14 @@ func codesPage() string {
 		"| Code | What | Cause | Fix |\n|---|---|---|---|\n")
 	for _, c := range conf.Codes {
 		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", c.ID, cell(c.Title), cell(c.Cause), cell(c.Fix))
+	}
+	b.WriteString("\n## Causes of failures\n\n" +
+		"A failed run has one cause: a code, the side (`source`, `transform` or `sink`), that side's named connection, and the table.\n" +
+		"The side is that of the server that refused, even if another step asked it. The engine's own causes have no side, and those\n" +
+		"that concern all tables name none. Later releases may add codes, and give one to failures that are `other` now.\n\n" +
+		"| Code | Meaning | Fix |\n|---|---|---|\n")
+	for _, m := range cause.Meanings {
+		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", m.Code, cell(m.Summary), cell(m.Remedy))
 	}
 	return b.String()
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
@@ -96,7 +97,7 @@ func showFailure(t *terminal, log *slog.Logger, r runRequest, id string, err err
 
 // withRemedies returns the error of a job with what a person does next.
 func (t *terminal) withRemedies(err error, resume string) error {
-	if task.IsRejection(task.Describe(err).Summary) && resume != jobgen.SkipAdvice {
+	if task.Describe(err).Cause.Is(cause.RowRejected) && resume != jobgen.SkipAdvice {
 		err = advice.Errorf("%w\n  to skip up to N such rows, %s", err, advice.Set("dirty.max-count", "N").Worded("set env.dirty.max-count = N"))
 	}
 	if resume == repeatCopy && wording.HasRemedy(t.reader().Concise(err)) {

@@ -16,6 +16,7 @@ import (
 	"seikan/appliance/history"
 	"seikan/db/local"
 	"seikan/db/state"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/jobs"
@@ -152,7 +153,8 @@ func (l *State) Reap(ctx context.Context) error {
 		}
 		message := fmt.Sprintf("%s; to resume from its latest checkpoint: %s", state.ProcessEnded, l.resume(ctx, j.ID))
 		if j.Status != state.Failing {
-			_, err = l.Jobs.Move(ctx, j.ID, state.Move{To: state.Failing, Error: message, Failure: &state.Failure{Summary: state.ProcessEnded}})
+			failure := &state.Failure{Summary: state.ProcessEnded, Cause: state.CauseOf(cause.NodeLost)}
+			_, err = l.Jobs.Move(ctx, j.ID, state.Move{To: state.Failing, Error: message, Failure: failure})
 		}
 		if err == nil || errors.Is(err, state.ErrConflict) {
 			_, err = l.Jobs.FinishJob(ctx, j.ID, state.Failed, message, l.published(j.ID))

@@ -10,6 +10,7 @@ import (
 
 	"seikan/db"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 )
 
 // FailureReason is why an attempt of a pipeline ended early. It is the kind of an event.
@@ -38,10 +39,16 @@ type Cause struct {
 	Table      string `json:"table,omitempty"`
 }
 
+// CauseOf returns a cause that lies in the engine, and so has only a code.
+func CauseOf(code cause.Code) Cause { return Cause{Code: string(code)} }
+
+// Is reports whether the cause has a code.
+func (c Cause) Is(code cause.Code) bool { return c.Code == string(code) }
+
 // OrUnknown returns the cause, or the code "unknown" for a failure that an older release has recorded without one.
 func (c Cause) OrUnknown() Cause {
 	if c.Code == "" {
-		return Cause{Code: "unknown"}
+		return CauseOf(cause.Unknown)
 	}
 	return c
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/db"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/secret"
 )
 
@@ -298,7 +299,7 @@ func (j *Jobs) StopLastRun(ctx context.Context, s SavedJob) error {
 // FailLastRun moves the last run of s to FAILING, so that the master stops it as any run that fails. It returns ErrConflict as
 // Move does, or if the saved job has changed since it was read.
 func (j *Jobs) FailLastRun(ctx context.Context, s SavedJob, reason string) error {
-	failing := Move{To: Failing, Error: reason, Failure: &Failure{Summary: reason}}
+	failing := Move{To: Failing, Error: reason, Failure: &Failure{Summary: reason, Cause: CauseOf(cause.TimeLimit)}}
 	return j.changeLastRun(ctx, "fail job "+s.Name, s, j.moving(s.JobID, failing))
 }
 

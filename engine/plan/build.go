@@ -99,6 +99,7 @@ func build(ctx context.Context, file *job.File, common plugin.Job, schemas *sche
 	notes, problems := withoutDuplicates(withoutUnusedDefaults(problems, file.Env)).Notes()
 	problems = b.refuseUnknown(problems)
 	if err := problems.Err(); err != nil {
+		blameByPosition(problems, slices.Concat(sources, transforms, sinks))
 		return nil, err
 	}
 	b.reportIgnored(problems)
@@ -278,6 +279,7 @@ func withPluginName(n *node, err error) error {
 // reportFailure reports that a plugin cannot be created. A retry may help if the plugin does not say that the error is
 // permanent.
 func (b *builder) reportFailure(n *node, err error) {
+	defer b.blame(n, len(*b.problems))
 	if err = withPluginName(n, err); retry.IsPermanent(err) {
 		b.problems.AddErr(n.at, err)
 		return

@@ -54,6 +54,7 @@ func (b *builder) planSink(n *node, p *Pipeline, inputs []int) *SinkNode {
 		}
 	}
 	if err := sn.askGuarantee(b.ctx); err != nil {
+		defer b.blame(n, len(*b.problems))
 		b.problems.AddErr(n.at, withPluginName(n, err))
 		return nil
 	}

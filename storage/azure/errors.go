@@ -43,6 +43,7 @@ func (s *Store) Fail(ctx context.Context, op, name string, err error) error {
 	e, complete := transfer.Failure(ctx, op, s.String(), name, err)
 	_, loginFailed := errors.AsType[*bearer.Error](err)
 	status, code := transfer.StatusOf(err), codeOf(err)
+	e.LoginRejected = status == http.StatusUnauthorized || code == bloberror.AuthenticationFailed
 	switch {
 	case complete:
 	case isMissing(err):

@@ -123,6 +123,7 @@ func (d dialect) Explain(e *storage.Error, code string, status int) {
 	failedLogin, loginFailed := errors.AsType[*bearer.Error](e.Err)
 	unauthorized := status == http.StatusUnauthorized || errors.Is(e.Err, refusedToken{})
 	e.Hint = ""
+	e.LoginRejected = e.LoginRejected || unauthorized
 	switch {
 	case loginFailed:
 		e.Err = failedLogin

@@ -66,6 +66,7 @@ func (s *Store) fail(ctx context.Context, op, name string, err error) error {
 	}
 	e.Hint = s.hint(r.Code, r.StatusCode, err)
 	e.Denied = r.Code == "AccessDenied"
+	e.LoginRejected = slices.Contains(loginCodes, r.Code)
 	if r.Code == "FileAlreadyExists" {
 		e.Err, e.Hint = storage.ErrExist, ""
 	}
@@ -74,6 +75,9 @@ func (s *Store) fail(ctx context.Context, op, name string, err error) error {
 	}
 	return e
 }
+
+// loginCodes are the codes with which OSS refuses credentials.
+var loginCodes = []string{"InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidSecurityToken", "SecurityTokenExpired"}
 
 // goneCodes are the codes with which OSS returns 404 for a write.
 var goneCodes = []string{"NoSuchBucket", "NoSuchUpload", "NoSuchKey"}

@@ -85,6 +85,7 @@ func (s *Store) fail(ctx context.Context, op, name string, err error) error {
 	}
 	e.Hint = s.hint(code, status, err)
 	e.Denied = code == "AccessDenied" || code == "Forbidden"
+	e.LoginRejected = slices.Contains(staleCodes, code) || code == "SignatureDoesNotMatch" || status == http.StatusUnauthorized
 	s.nameIdentity(e, code)
 	if s.c.dialect != nil {
 		s.c.dialect.Explain(e, code, status)

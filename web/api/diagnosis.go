@@ -8,10 +8,8 @@ import (
 	"seikan/db/state"
 	"seikan/engine/connector/framework/rowname"
 	"seikan/engine/foundation/advice"
-	"seikan/engine/jobfile/conf"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/manage/jobgen"
-	"seikan/engine/plugin/readiness"
-	"seikan/engine/runtime/task"
 )
 
 // Diagnosis explains the error that has ended a run. Each field is absent if it is unknown, or if the reader may not see it.
@@ -24,12 +22,16 @@ type Diagnosis struct {
 	Value   string `json:"value,omitempty"` // of Column in that row
 	// Action is the remedy: allow_rejected, edit_connection, review_schema, edit_target or edit_tables.
 	Action string `json:"action,omitempty"`
+	// Cause is the stored cause. Its code is "unknown" for a run of an older release.
+	Cause state.Cause `json:"cause,omitzero"`
 }
 
-// diagnose explains an error by its summary and its typed parts. Only a reader who sees rows gets the row and its value.
-func diagnose(summary string, m *advice.Message, seesRows bool) *Diagnosis {
-	d := &Diagnosis{Summary: summary, Action: remedyOfFailure(summary, m)}
-	if !task.IsRejection(summary) {
+// diagnose explains an error by its cause and its typed parts. Only a reader who sees rows gets the row and its value.
+func (e *entry) diagnose(f state.Failure, m *advice.Message, seesRows bool) *Diagnosis {
+	action := codeOf(f).Meaning().Action
+	d := &Diagnosis{Summary: f.Summary, Action: remedyOfFailure(action, m), Cause: f.Cause.OrUnknown()}
+	d.Side = cmp.Or(f.Cause.Side, e.sideWithoutCause(f))
+	if action != cause.AllowRejected {
 		return d
 	}
 	d.Table = firstName(m, advice.KindTable)
@@ -43,6 +45,11 @@ func diagnose(summary string, m *advice.Message, seesRows bool) *Diagnosis {
 		d.Value = value
 	}
 	return d
+}
+
+// codeOf returns the code that decides the remedy of a failure. Older releases have stored only its summary.
+func codeOf(f state.Failure) cause.Code {
+	return cmp.Or(cause.Code(f.Cause.Code), cause.OfSummary(f.Summary))
 }
 
 // firstName returns the first name of a kind in a message, or "".
@@ -69,59 +76,49 @@ func placeOfRow(m *advice.Message) string {
 }
 
 var (
-	causesInTarget = []readiness.Cause{readiness.Unfit, readiness.NotFound, readiness.NotEmpty}
-	verbsOfTarget  = []advice.Verb{advice.Evolve, advice.Replace}
-	verbsOfTables  = []advice.Verb{advice.SetType, advice.ChooseKey, advice.ChooseCursor, advice.Exclude}
+	verbsOfTarget = []advice.Verb{advice.Evolve, advice.Replace}
+	verbsOfTables = []advice.Verb{advice.SetType, advice.ChooseKey, advice.ChooseCursor, advice.Exclude}
 )
 
-// isConnecting recognizes the stored format of dialect.NotConnected. A login that fails during planning has no summary of its own.
-func isConnecting(part *advice.Message) bool { return part.Text == "connecting to %s" }
-
-// remedyOfFailure returns Diagnosis.Action.
-func remedyOfFailure(summary string, m *advice.Message) string {
+// remedyOfFailure returns Diagnosis.Action: that of the cause, unless the error has more precise advice.
+func remedyOfFailure(action cause.Action, m *advice.Message) string {
 	verb := m.Remedy().Verb
 	switch {
-	case task.IsRejection(summary):
-		return "allow_rejected"
-	case task.IsAboutConnection(summary), m.Find(isConnecting) != nil:
-		return "edit_connection"
+	case action == cause.AllowRejected, action == cause.EditConnection:
 	case verb == advice.ReviewSchema:
 		return "review_schema"
-	case slices.Contains(verbsOfTables, verb), readiness.Cause(summary) == readiness.NoSourceTable:
-		return "edit_tables"
-	case slices.Contains(verbsOfTarget, verb), slices.Contains(causesInTarget, readiness.Cause(summary)):
-		return "edit_target"
+	case slices.Contains(verbsOfTables, verb):
+		action = cause.EditTables
+	case slices.Contains(verbsOfTarget, verb) && action == "":
+		action = cause.EditTarget
 	}
-	return ""
+	return string(action)
 }
 
 // diagnosisOf explains the error of a failed run to the caller.
-func (c *Call) diagnosisOf(e *entry, file jobFile, failure state.Failure) *Diagnosis {
+func (c *Call) diagnosisOf(e *entry, failure state.Failure) *Diagnosis {
 	message := failure.Parts.In(e.row.Error)
 	if hidden := c.hiddenRuns(); hidden != nil && hidden(e.job.JobID) {
 		message = advice.Text("")
+		failure.Cause = state.Cause{Code: failure.Cause.Code, Side: failure.Cause.Side}
 	}
-	d := diagnose(failure.Summary, message, !c.withholdsValues())
+	d := e.diagnose(failure, message, !c.withholdsValues())
 	d.Summary = reworderFor(c.api, c.Request()).render(advice.Text(d.Summary), "")
-	d.Side = sideAt(file.stored, failure.Line)
 	return d
 }
 
-// sideAt returns Diagnosis.Side for a line of a stored configuration. Unlike a vertex, the line is known before a run is planned.
-func sideAt(stored string, line int) (side string) {
-	root, err := conf.Parse("job", []byte(stored), conf.Options{PluginSections: true})
-	if err != nil { // the history may have the file in SQL
+// sideWithoutCause returns the side of a failure of an older release, or "". Its vertex does not tell whose server has refused a
+// connection.
+func (e *entry) sideWithoutCause(f state.Failure) string {
+	if f.Cause.Code != "" || codeOf(f).IsAboutConnection() {
 		return ""
 	}
-	for _, section := range root.Fields {
-		if section.KeyPos.Line <= line {
-			side = section.Key
+	for _, v := range e.dag.Vertices {
+		if v.ID == f.Vertex {
+			return v.Type
 		}
 	}
-	if !slices.Contains([]string{"source", "transform", "sink"}, side) {
-		return ""
-	}
-	return side
+	return ""
 }
 
 // isGuided reports whether the choices of the wizard express all of a job file.

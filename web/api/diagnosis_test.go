@@ -3,9 +3,11 @@ package api
 import (
 	"testing"
 
+	"seikan/db/state"
 	"seikan/engine/connector/framework/rowname"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
+	"seikan/engine/runtime/master"
 )
 
 func TestDiagnosisNamesTheRowOnlyToThoseWhoSeeRows(t *testing.T) {
@@ -31,7 +33,8 @@ func TestDiagnosisNamesTheRowOnlyToThoseWhoSeeRows(t *testing.T) {
 	} {
 		c.want.Summary = rejected
 		c.want.Action = "allow_rejected"
-		if got := diagnose(rejected, advice.Pack(c.err).In(c.text), c.seesRows); *got != c.want {
+		c.want.Cause.Code = "unknown"
+		if got := new(entry).diagnose(state.Failure{Summary: rejected}, advice.Pack(c.err).In(c.text), c.seesRows); *got != c.want {
 			t.Errorf("%s: got %+v, want %+v", name, *got, c.want)
 		}
 	}
@@ -50,17 +53,30 @@ func TestRemedyOfAFailureFollowsItsAdvice(t *testing.T) {
 	}
 }
 
-func TestSideOfAFailureIsTheSectionOfItsLine(t *testing.T) {
-	const stored = "env {}\nsource {\n  A {}\n}\nsink { B {} }"
-	for line, want := range []string{"", "", "source", "source", "source", "sink"} {
-		if got := sideAt(stored, line); got != want {
-			t.Errorf("line %d: got %q, want %q", line, got, want)
+func TestAFailureIsExplainedByItsCause(t *testing.T) {
+	const (
+		login      = "the database rejected the login"
+		configured = "a source, transform or sink cannot work as configured"
+		dropped    = "a source table does not exist"
+	)
+	e := &entry{dag: master.Dag{Vertices: []master.DagVertex{{ID: 2, Type: "sink"}}}}
+	ofSource := state.Cause{Code: "login_rejected", Side: "source", Connection: "fin"}
+	for _, c := range []struct {
+		failure               state.Failure
+		code, action, summary string
+	}{
+		{state.Failure{Summary: login, Vertex: 2, Cause: ofSource}, "login_rejected", "edit_connection", "the job could not connect to its source"},
+		{state.Failure{Summary: dropped, Cause: state.Cause{Code: "table_missing", Side: "source"}}, "table_missing", "edit_tables", dropped},
+		{state.Failure{Cause: state.Cause{Code: "other", Side: "sink"}}, "other", "", "writing to the target failed"},
+		// As release 0.5.0 has stored them:
+		{state.Failure{Summary: login, Vertex: 2}, "unknown", "edit_connection", login},
+		{state.Failure{Summary: dropped, Line: 3}, "unknown", "edit_tables", dropped},
+		{state.Failure{Summary: configured, Line: 3}, "unknown", "", configured},
+		{state.Failure{Vertex: 2}, "unknown", "", "writing to the target failed"},
+	} {
+		d := e.diagnose(c.failure, advice.Text(""), true)
+		if summary := errorSummary(d, "", 0); d.Cause.Code != c.code || d.Action != c.action || summary != c.summary {
+			t.Errorf("%+v: got %+v, %q", c.failure, d, summary)
 		}
-	}
-}
-
-func TestRemedyOfADroppedSourceTableIsTheTablesStep(t *testing.T) {
-	if got := remedyOfFailure("a source table does not exist", advice.Text("")); got != "edit_tables" {
-		t.Errorf("got %q", got)
 	}
 }

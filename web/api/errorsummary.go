@@ -5,8 +5,7 @@ import (
 	"context"
 	"strings"
 
-	"seikan/db/state"
-	"seikan/engine/runtime/task"
+	"seikan/engine/foundation/cause"
 )
 
 // sideSummaries are the summaries of errors by Diagnosis.Side.
@@ -25,38 +24,20 @@ func (a *API) errorSummaryOf(ctx context.Context, e *entry) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	d := diagnose(failure.Summary, failure.Parts.In(e.row.Error), true)
-	d.Side = a.sideOf(ctx, e, failure)
+	d := e.diagnose(failure, failure.Parts.In(e.row.Error), true)
 	return errorSummary(d, failure.Code, e.job.RejectedRows), nil
-}
-
-// sideOf returns Diagnosis.Side. It reads the job file only if the failure has a line and no vertex.
-func (a *API) sideOf(ctx context.Context, e *entry, failure state.Failure) string {
-	for _, v := range e.dag.Vertices {
-		if v.ID == failure.Vertex {
-			return v.Type
-		}
-	}
-	if failure.Line == 0 {
-		return ""
-	}
-	file, err := a.configOf(ctx, e.row.ID)
-	if err != nil { // the summary then names no side
-		return ""
-	}
-	return sideAt(file.stored, failure.Line)
 }
 
 // errorSummary returns the most specific fixed phrase for a failure, or "".
 func errorSummary(d *Diagnosis, code string, rejectedRows int64) string {
 	ofSide := sideSummaries[d.Side]
-	isOneRow := task.IsRejection(d.Summary) && rejectedRows <= 1 && cmp.Or(d.Table, d.Column, d.Row) != ""
+	isOneRow := d.Action == string(cause.AllowRejected) && rejectedRows <= 1 && cmp.Or(d.Table, d.Column, d.Row) != ""
 	switch {
 	case isOneRow && strings.HasPrefix(code, "SQLSTATE 23"):
 		return "a row violates a constraint of the target"
 	case isOneRow:
 		return cmp.Or(ofSide.row, d.Summary)
-	case d.Action == "edit_connection":
+	case d.Action == string(cause.EditConnection):
 		return cmp.Or(ofSide.connection, d.Summary, ofSide.other)
 	}
 	return cmp.Or(d.Summary, ofSide.other)

@@ -82,7 +82,7 @@ func (a *API) exceptions(c *Call) error {
 	}
 	if hasError {
 		failure, _ := a.b.Jobs().FailureOf(db.Stale(c.ctx()), e.row.ID, e.row.RunNo, e.row.Error) // without parts, the texts are shown
-		out.Diagnosis = c.diagnosisOf(e, file, failure)
+		out.Diagnosis = c.diagnosisOf(e, failure)
 		for i := range out.Exceptions {
 			if x := &out.Exceptions[i]; x.RootCause == failure.RootCause {
 				x.RootCauseParts = failure.Parts

@@ -22,6 +22,7 @@ import (
 
 	"seikan/engine/connector/framework/warehouse"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -133,6 +134,14 @@ func (e *serverError) Parts() *advice.Message { return advice.Server(e.text) }
 
 // IsAboutSetup implements advice.SetupError.
 func (e *serverError) IsAboutSetup() bool { return slices.Contains(setupCodes, e.code) }
+
+// CauseFacts implements cause.Carrier.
+func (e *serverError) CauseFacts() cause.Facts { return cause.Facts{Code: causes[e.code]} }
+
+var causes = map[int]cause.Code{
+	192: cause.LoginRejected, 193: cause.LoginRejected, 194: cause.LoginRejected, 516: cause.LoginRejected,
+	497: cause.PermissionDenied, 60: cause.TableMissing,
+}
 
 // setupCodes are those of a missing table or database, an unknown setting, read-only mode, logins, a full disk and privileges.
 var setupCodes = []int{60, 81, 115, 164, 192, 193, 194, 195, 242, 243, 291, 497, 516}

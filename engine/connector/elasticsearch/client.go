@@ -249,7 +249,7 @@ func (item bulkItem) judge(c *bulk.Change, clears bool) error {
 		case r.Status == http.StatusBadRequest && !bytes.Contains(r.Error, []byte(`"index_closed_exception"`)):
 			c.Err = retry.Permanent(explain(err, r.Error))
 		case r.Status == http.StatusUnauthorized, r.Status == http.StatusForbidden:
-			return retry.Permanent(advice.AboutSetup(err))
+			return retry.Permanent(endpoint.CauseOfStatus(r.Status).Mark(advice.AboutSetup(err)))
 		default: // no other row would succeed either
 			return retry.Permanent(err)
 		}

@@ -15,8 +15,10 @@ import (
 	"golang.org/x/text/encoding/htmlindex"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
@@ -147,7 +149,11 @@ func (c *client) authenticate() error {
 	case c.tls == nil && refuses(err) && demandsTLS.MatchString(err.Error()):
 		return l.explain(tlsMode, "tls_mode = explicit", fmt.Errorf("%s requires TLS: %w", l.address, err))
 	}
-	return l.explain(password, "the password of this user", fmt.Errorf("%s rejected the login of user %q: %w", l.address, l.user, err))
+	rejection := fmt.Errorf("%s rejected the login of user %q: %w", l.address, l.user, err)
+	if refuses(err) {
+		rejection = cause.LoginRejected.Mark(rejection)
+	}
+	return l.explain(password, "the password of this user", rejection)
 }
 
 // configure sets up a session. Old servers refuse FEAT, OPTS and PWD.
@@ -186,6 +192,7 @@ func (l *login) explain(key, label string, err error) error {
 		key, label = host, "an FTP server"
 	}
 	problem := l.opts.Problem(key, label, "%s", text)
+	problem.Facts = conf.FactsAmong(err)
 	if !refuses(err) { // 421: too many connections
 		problem.Cause = retry.Transient(err)
 	}

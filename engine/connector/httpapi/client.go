@@ -16,6 +16,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -135,6 +136,15 @@ func (c *client) mask(r endpoint.Request, text []byte) string {
 	return r.Mask(text)
 }
 
+// causeOfLogin returns the code of a failed request for a token, or "". OAuth refuses wrong credentials with 400 or 401.
+func causeOfLogin(err error) cause.Code {
+	switch endpoint.Status(err) {
+	case http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden:
+		return cause.LoginRejected
+	}
+	return ""
+}
+
 // bearer returns the current token, or a new one if that has expired or was refused.
 func (c *client) bearer(ctx context.Context, refused string) (_ string, err error) {
 	c.mu.Lock()
@@ -149,7 +159,7 @@ func (c *client) bearer(ctx context.Context, refused string) (_ string, err erro
 		}
 	}
 	if retry.IsPermanent(err) { // without its status, which a sink would take for the refusal of a row
-		return "", retry.Permanent(errors.New(err.Error()))
+		return "", retry.Permanent(causeOfLogin(err).Mark(errors.New(err.Error())))
 	} else if err != nil {
 		return "", err
 	}

@@ -17,6 +17,7 @@ import (
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -50,7 +51,7 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 		}
 	}
 	plan, err := preparer.ApplyModes(ctx, task)
-	if task.DryRun && readiness.CauseOf(err) != readiness.NotEmpty {
+	if task.DryRun && cause.Of(err).Code != cause.TargetNotEmpty {
 		err = readiness.Unusable(err)
 	}
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/oauth2"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/cloud/amazon"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/fit"
@@ -75,6 +76,29 @@ func (f *plainError) Parts() *advice.Message { return f.message }
 func (f *plainError) IsAboutSetup() bool { return true }
 
 func (f *plainError) Unwrap() error { return f.cause }
+
+// CauseFacts implements cause.Carrier.
+func (f *plainError) CauseFacts() cause.Facts { return cause.Facts{Code: causeOf(f.cause)} }
+
+// causeOf returns the code of an error of the client, or "".
+func causeOf(err error) cause.Code {
+	code, _ := errors.AsType[*kerr.Error](err)
+	switch code {
+	case kerr.SaslAuthenticationFailed:
+		return cause.LoginRejected
+	case kerr.TopicAuthorizationFailed, kerr.GroupAuthorizationFailed, kerr.ClusterAuthorizationFailed, kerr.TransactionalIDAuthorizationFailed:
+		return cause.PermissionDenied
+	case kerr.UnknownTopicOrPartition:
+		return cause.TableMissing
+	}
+	if refused, ok := errors.AsType[*oauth2.RetrieveError](err); ok && refused.Response.StatusCode/100 == 4 {
+		return cause.LoginRejected
+	}
+	if u, ok := errors.AsType[*unreachable](err); ok && code == nil && len(u.addresses) > 0 {
+		return cause.Unreachable
+	}
+	return ""
+}
 
 // failed returns an error of the client in plain words. It is marked as permanent if another attempt cannot help.
 func (c *connection) failed(a action, err error) error {

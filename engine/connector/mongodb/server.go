@@ -21,6 +21,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/x/mongo/driver"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -203,11 +204,11 @@ func HasCode(err error, codes ...int) bool {
 
 func classify(err error) error {
 	if login, _ := errors.AsType[driver.Error](err); login.Code == authenticationFailed {
-		return retry.Permanent(advice.AboutSetup(errors.New("authentication with MongoDB failed; " +
-			"check the user and the password, and add authSource=admin to the URI if the user is defined there")))
+		return retry.Permanent(cause.LoginRejected.Mark(advice.AboutSetup(errors.New("authentication with MongoDB failed; " +
+			"check the user and the password, and add authSource=admin to the URI if the user is defined there"))))
 	}
 	if HasCode(err, unauthorized) {
-		return retry.Permanent(denied(err))
+		return retry.Permanent(cause.PermissionDenied.Mark(denied(err)))
 	}
 	if mongo.IsNetworkError(err) {
 		err = advice.AboutSetup(err)

@@ -16,6 +16,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -205,6 +206,9 @@ func classify(err error) error {
 		return err
 	}
 	err = advice.AboutSetup(advice.Server(e.Reason)) // the broker quotes no message
+	if e == amqp.ErrCredentials {
+		err = cause.LoginRejected.Mark(err)
+	}
 	switch e.Code {
 	case amqp.PreconditionFailed:
 		if strings.Contains(e.Reason, "timed out") {

@@ -16,6 +16,7 @@ import (
 	"github.com/gomodule/redigo/redis"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -85,6 +86,12 @@ func classify(addr string, err error) error {
 	} else if aboutSetup.MatchString(string(reply)) {
 		err = advice.AboutSetup(err)
 	}
+	if refusedLogin.MatchString(string(reply)) {
+		err = cause.LoginRejected.Mark(err)
+	}
+	if strings.HasPrefix(string(reply), "NOPERM") {
+		err = cause.PermissionDenied.Mark(err)
+	}
 	if strings.HasPrefix(string(reply), "ERR max number of clients") {
 		err = retry.Full(err)
 	}
@@ -99,8 +106,9 @@ func classify(addr string, err error) error {
 
 var (
 	// aboutSetup matches the replies about logins, privileges and the server's state. Only those that deniedKey matches quote a row.
-	aboutSetup = lazyregexp.New(`^(NOAUTH|WRONGPASS|NOPERM|READONLY|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|LOADING|MISCONF|OOM|ERR max number)\b`)
-	deniedKey  = lazyregexp.New(`(?s)^(NOPERM .*? to access the )('.*)`)
+	aboutSetup   = lazyregexp.New(`^(NOAUTH|WRONGPASS|NOPERM|READONLY|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|LOADING|MISCONF|OOM|ERR max number)\b`)
+	refusedLogin = lazyregexp.New(`^(NOAUTH|WRONGPASS|ERR invalid password|ERR (Client sent )?AUTH)\b`)
+	deniedKey    = lazyregexp.New(`(?s)^(NOPERM .*? to access the )('.*)`)
 )
 
 var transient = lazyregexp.New(`^(MOVED|ASK|TRYAGAIN|CLUSTERDOWN|LOADING|BUSY|READONLY|MASTERDOWN|NOREPLICAS|OOM|ERR max number of clients)\b`)

@@ -82,7 +82,8 @@ func (s *server) call(ctx context.Context, r request) (a answer, err error) {
 		case status == http.StatusOK || status >= 500 || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout:
 			return a, advice.Errorf("unexpected response: %s %s", advice.Plain(response.Status), advice.Server(s.excerpt(string(body))))
 		case status == http.StatusUnauthorized, status == http.StatusForbidden:
-			return a, retry.Permanent(advice.AboutSetup(fmt.Errorf("%s %s", response.Status, s.excerpt(string(body)))))
+			refused := advice.AboutSetup(fmt.Errorf("%s %s", response.Status, s.excerpt(string(body))))
+			return a, retry.Permanent(endpoint.CauseOfStatus(status).Mark(refused))
 		default:
 			return a, retry.Permanent(advice.Errorf("%s %s", advice.Plain(response.Status), advice.Server(s.excerpt(string(body)))))
 		}

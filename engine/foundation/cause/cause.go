@@ -13,10 +13,17 @@ import (
 	"seikan/engine/foundation/retry"
 )
 
+// The sides of a job. They are the kinds of plugins.
+const (
+	Source    = "source"
+	Transform = "transform"
+	Sink      = "sink"
+)
+
 // Facts are the parts of a cause that an error knows. Each may be empty.
 type Facts struct {
 	Code       Code
-	Side       string // source, transform or sink
+	Side       string // Source, Transform or Sink
 	Connection string // the named connection of that side
 	Table      string
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/secret"
 )
@@ -30,6 +31,8 @@ type Diagnostic struct {
 
 	Plugin string // whose options it is about, as kind/name: sink/Jdbc; may be ""
 	Option string // the one it is about, with those around it: schema.fields; may be ""
+
+	Facts cause.Facts `json:"-"` // of the failure, if the problem ends a run
 
 	MessageParts, LabelParts, HelpParts advice.Packed `json:"-"` // not sent, because callers conceal more in the texts
 }
@@ -76,6 +79,9 @@ func (p Diagnostic) IsUnfollowed() bool { return p.Origin == report.Unfollowed }
 
 // Unwrap returns the cause.
 func (p Diagnostic) Unwrap() error { return p.Cause }
+
+// CauseFacts implements cause.Carrier.
+func (p Diagnostic) CauseFacts() cause.Facts { return p.Facts }
 
 // IsPermanentError implements retry.PermanentError.
 func (Diagnostic) IsPermanentError() {}
@@ -178,7 +184,7 @@ func (ps *Diagnostics) AddErr(pos Pos, err error) {
 	case errors.As(err, &one):
 		ps.Add(one)
 	default:
-		ps.Add(Diagnostic{Pos: pos, Message: err.Error(), MessageParts: advice.Pack(err), Cause: CauseAmong(err)})
+		ps.Add(Diagnostic{Pos: pos, Message: err.Error(), MessageParts: advice.Pack(err), Cause: CauseAmong(err), Facts: FactsAmong(err)})
 	}
 }
 

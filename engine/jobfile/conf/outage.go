@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/retry"
 )
 
@@ -18,6 +19,18 @@ var errRefusal = errors.New("a server has refused this host")
 func IsOutage(err error) bool {
 	isOfNetwork := errors.As(err, new(*net.OpError)) || errors.As(err, new(*net.DNSError))
 	return isOfNetwork || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, errOutage)
+}
+
+// FactsAmong returns the Facts for a problem whose message has some arguments: those of the errors among them.
+func FactsAmong(args ...any) (facts cause.Facts) {
+	for _, arg := range args {
+		err, _ := arg.(error)
+		facts = facts.Or(cause.Of(err))
+	}
+	if facts.Code == cause.Interrupted { // parsers report an incomplete value in this way
+		facts.Code = ""
+	}
+	return facts
 }
 
 // CauseAmong returns the Cause for a problem whose message has some arguments. It is nil unless one of them is an outage, or a refusal

@@ -83,7 +83,7 @@ func (v *Values) ValuePos(key string) conf.Pos {
 func (v *Values) Problem(key, label, format string, args ...any) conf.Diagnostic {
 	m := advice.New("option %q of %s: %s", advice.Option(key), advice.Plain(v.owner), advice.New(format, args...))
 	return conf.Diagnostic{Code: "CFG-040", Pos: v.ValuePos(key), Label: label, Plugin: v.plugin, Option: v.path + key,
-		Message: m.Error(), MessageParts: advice.Pack(m), Cause: conf.CauseAmong(args...)}
+		Message: m.Error(), MessageParts: advice.Pack(m), Cause: conf.CauseAmong(args...), Facts: conf.FactsAmong(args...)}
 }
 
 func (v *Values) get(key string, types ...Type) (*given, any) {

@@ -3,55 +3,35 @@ package alert
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"strings"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/wording"
-	"seikan/engine/runtime/master"
 )
 
 // CauseOf says why a run has ended with an error. It uses only the facts that were recorded with the error, never its
 // text, because servers and parsers quote rows in their messages.
 func CauseOf(ctx context.Context, jobs *state.Jobs, jobID string, runNo int64, message string) (string, error) {
-	cause, err := causeOf(ctx, jobs, jobID, runNo, message)
-	return clip(cause.Error(), maxCause), err
+	words, err := causeOf(ctx, jobs, jobID, runNo, message)
+	return clip(words.Error(), maxCause), err
 }
 
 // causeOf is CauseOf with the parts. It returns a message also with an error.
 func causeOf(ctx context.Context, jobs *state.Jobs, jobID string, runNo int64, message string) (*advice.Message, error) {
 	failure, err := jobs.FailureOf(ctx, jobID, runNo, message)
-	if err != nil {
-		return describe(failure, nil, ""), err
+	if err != nil || failure.Option != "path" {
+		return describe(failure, ""), err
 	}
 	job, err := jobs.Job(ctx, jobID)
 	restarted := err == nil && job.RunNo != runNo // its text may be another one by now
 	if restarted || errors.Is(err, state.ErrNotFound) {
-		return describe(failure, nil, ""), nil
+		return describe(failure, ""), nil
 	}
-	connection := connectionOf(job, failure.Vertex)
-	if failure.Option != "path" {
-		return describe(failure, connection, ""), err
-	}
-	return describe(failure, connection, lineOf(job, failure.Line)), err
-}
-
-// connectionOf describes a vertex of a job by its named connection, or returns nil.
-func connectionOf(job state.Job, vertexID int) *advice.Message {
-	summary, err := master.ReadPlanSummary(job.Shape)
-	var dag master.Dag
-	if err != nil || json.Unmarshal(summary.Dag, &dag) != nil { // the job has failed before it had a plan
-		return nil
-	}
-	for _, v := range dag.Vertices {
-		if v.ID == vertexID {
-			return wording.Connected(v.Name, summary.Flows)
-		}
-	}
-	return nil
+	return describe(failure, lineOf(job, failure.Line)), err
 }
 
 // lineOf returns a line of the job file as people see it, or "".
@@ -67,13 +47,12 @@ func lineOf(job state.Job, number int) string {
 	return strings.TrimSpace(lines[number-1])
 }
 
-// describe puts the facts of a failure into words. connection takes the place of the plugin, and may be nil. setting is the line of
-// the job file that the failure is about, or "".
-func describe(f state.Failure, connection *advice.Message, setting string) *advice.Message {
+// describe puts the facts of a failure into words. setting is the line of the job file that the failure is about, or "".
+func describe(f state.Failure, setting string) *advice.Message {
 	var where []any
 	switch {
-	case connection != nil:
-		where = append(where, connection)
+	case f.Cause.Connection != "":
+		where = append(where, wording.ConnectedSide(f.Cause.Side, f.Cause.Connection))
 	case f.Plugin != "":
 		where = append(where, advice.Plain(f.Plugin))
 	}
@@ -101,7 +80,7 @@ func describe(f state.Failure, connection *advice.Message, setting string) *advi
 
 // summaryOf returns the summary of a failure. That is a constant, or else the master's whole error, whose parts then apply.
 func summaryOf(f state.Failure) *advice.Message {
-	text := cmp.Or(f.Summary, "an error occurred")
+	text := cmp.Or(f.Summary, cause.Other.Summary())
 	if typed := f.Parts.In(text); !typed.IsAboutRows() {
 		return typed
 	}

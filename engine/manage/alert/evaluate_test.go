@@ -11,10 +11,10 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/manage/condition"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/readiness"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/task"
 )
@@ -181,14 +181,14 @@ func TestCausesHaveNoRowData(t *testing.T) {
 		"the database rejected a value (SQLSTATE 22P02)": serverError{"22P02", `invalid input syntax for type integer: "a "PRIVATE" b"`},
 		"an error occurred (SQLSTATE P0001)":             serverError{"P0001", "PRIVATE is not allowed"},
 		"an error occurred":                              errors.New(`Error 1062 (23000): Duplicate entry 'O' PRIVATE' for key 'users.PRIMARY'`),
-		string(readiness.Unfit):                          readiness.Unfit.Mark(errors.New("no column PRIVATE")),
+		cause.TargetUnfit.Summary():                      cause.TargetUnfit.Mark(errors.New("no column PRIVATE")),
 		"a file or directory does not exist":             &fs.PathError{Op: "open", Path: "/out/city=PRIVATE", Err: fs.ErrNotExist},
 		"a server cannot be reached":                     fmt.Errorf("connect to postgres://etl:PRIVATE@db/shop: %w", &net.OpError{Op: "dial", Err: errors.New("refused")}),
 		"a source, transform or sink cannot work as configured (LocalFile, option schema, line 7 of the job file, CFG-040)": conf.Diagnostic{
 			Code: "CFG-040", Plugin: "source/LocalFile", Option: "schema", Pos: conf.Pos{Line: 7}, Message: `line 3: column "age": "PRIVATE" is not an int`},
 	} {
 		for _, err := range []error{err, advice.Errorf("row %s: %w", advice.Value("PRIVATE"), err)} {
-			got := because(describe(*task.Describe(err), nil, ""))
+			got := because(describe(*task.Describe(err), ""))
 			if got.cause != want || strings.Contains(string(got.parts), "PRIVATE") {
 				t.Errorf("%v becomes %+v, not %q", err, got, want)
 			}

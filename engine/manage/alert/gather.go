@@ -261,7 +261,7 @@ func (m *Monitor) outage(ctx context.Context, run state.Job, now time.Time) (*ad
 	if len(failures) < outageFailures {
 		return nil, err
 	}
-	return describe(failures[0], nil, ""), err
+	return describe(failures[0], ""), err
 }
 
 // markRemoved tells the jobs that were removed from those that were never saved, whose alerts wait for their next run.

@@ -9,6 +9,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/cloud"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/manage/jobs"
@@ -85,15 +86,9 @@ func (s *Service) Probe(ctx context.Context, c state.Connection, guard pathguard
 		reason := Explain(err, block)
 		out.Error = reason.Error()
 		out.ErrorParts = advice.Pack(reason)
-		out.LoginRejected = rejectsLogin(err)
+		out.LoginRejected = cause.Of(err).Code == cause.LoginRejected
 	}
 	return out
-}
-
-// rejectsLogin reports whether an error is of the SQLSTATE class "invalid authorization specification".
-func rejectsLogin(err error) bool {
-	var sql interface{ SQLState() string }
-	return errors.As(err, &sql) && strings.HasPrefix(sql.SQLState(), "28")
 }
 
 // Explain returns why a block cannot connect, without its secrets, for someone who has the block in view.

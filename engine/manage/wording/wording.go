@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/plan"
 )
@@ -23,6 +24,14 @@ func Connected(name string, flows []plan.Flow) *advice.Message {
 		return advice.New(byConnection[v.kind], advice.Plain(systems[0].Connection))
 	}
 	return nil
+}
+
+// ConnectedSide is Connected for the side and the connection of a failure's cause.
+func ConnectedSide(side, connection string) *advice.Message {
+	if side == cause.Source {
+		return advice.New(byConnection["Source"], advice.Plain(connection))
+	}
+	return advice.New(byConnection["Sink"], advice.Plain(connection))
 }
 
 // vertexName matches the names that package plan gives to vertices. That of a sink ends with MultiTableSink or with its input table.

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/foundation/tcp"
@@ -107,6 +108,20 @@ func (e statusError) Parts() *advice.Message { return advice.Of(e.error) }
 // IsAboutSetup reports whether the server has refused the login or a privilege.
 func (e statusError) IsAboutSetup() bool {
 	return e.status == http.StatusUnauthorized || e.status == http.StatusForbidden || e.status == http.StatusProxyAuthRequired
+}
+
+// CauseFacts implements cause.Carrier.
+func (e statusError) CauseFacts() cause.Facts { return cause.Facts{Code: CauseOfStatus(e.status)} }
+
+// CauseOfStatus returns the code of a failure that an HTTP status tells, or "".
+func CauseOfStatus(status int) cause.Code {
+	switch status {
+	case http.StatusUnauthorized, http.StatusProxyAuthRequired:
+		return cause.LoginRejected
+	case http.StatusForbidden:
+		return cause.PermissionDenied
+	}
+	return ""
 }
 
 // Status returns the HTTP status that caused an error of Send, or 0.

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 )
 
 // mark adds a fact to an error, and does not change its text.
@@ -27,6 +28,8 @@ func IsUnusable(err error) bool { return errors.As(err, new(unusable)) }
 
 type ofSource struct{ mark }
 
+func (ofSource) CauseFacts() cause.Facts { return cause.Facts{Side: cause.Source} }
+
 // OfSource marks an error of a source, which a sink may have asked for its definitions. It returns nil for nil.
 func OfSource(err error) error {
 	if err == nil {
@@ -35,31 +38,5 @@ func OfSource(err error) error {
 	return ofSource{mark{err}}
 }
 
-// IsOfSource reports whether OfSource has marked an error.
-func IsOfSource(err error) bool { return errors.As(err, new(ofSource)) }
-
-// Cause says why a source or a target refuses a job. It has no names or values, so that an alert may quote it.
-type Cause string
-
-// The causes.
-const (
-	Unfit    Cause = "a target lacks a column or a key that the job needs"
-	NotFound Cause = "a target does not exist"
-	NotEmpty Cause = "a target has rows, which the save mode does not allow"
-
-	NoSourceTable Cause = "a source table does not exist"
-)
-
-type caused struct {
-	mark
-	cause Cause
-}
-
-// Mark adds the cause to an error, which must not be nil.
-func (c Cause) Mark(err error) error { return caused{mark{err}, c} }
-
-// CauseOf returns the cause with which an error is marked, or "".
-func CauseOf(err error) Cause {
-	marked, _ := errors.AsType[caused](err)
-	return marked.cause
-}
+// IsOfSource reports whether an error is known to be that of a source.
+func IsOfSource(err error) bool { return cause.Of(err).Side == cause.Source }

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/retry"
 )
 
@@ -97,5 +98,5 @@ func Unprivileged(table string, grants []string) error {
 		return nil
 	}
 	problem := advice.Errorf("the user lacks a privilege that the job needs for table %s", advice.Plain(table))
-	return retry.Permanent(Solvable{Err: problem, Statements: grants})
+	return retry.Permanent(cause.Facts{Code: cause.PermissionDenied, Table: table}.Mark(Solvable{Err: problem, Statements: grants}))
 }

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/readiness"
 )
 
 // Subject is a table, index or collection that can be examined.
@@ -92,7 +92,7 @@ func (p Preparer) ApplyModes(ctx context.Context, task plugin.Task) (Plan, error
 func (p Preparer) applySchemaStep(ctx context.Context, step SchemaStep) error {
 	switch step {
 	case FailMissing:
-		return retry.Permanent(readiness.NotFound.Mark(errors.New("the target does not exist, and schema_save_mode is " + p.SchemaMode)))
+		return retry.Permanent(cause.TargetMissing.Mark(errors.New("the target does not exist, and schema_save_mode is " + p.SchemaMode)))
 	case CreateTarget:
 		return p.target.Create(ctx)
 	case RecreateTarget:
@@ -107,7 +107,7 @@ func (p Preparer) applySchemaStep(ctx context.Context, step SchemaStep) error {
 func (p Preparer) applyDataStep(ctx context.Context, step DataStep) error {
 	switch step {
 	case RequireEmpty: // Describe has found rows
-		return retry.Permanent(readiness.NotEmpty.Mark(errors.New("the target has data, and data_save_mode is " + p.DataMode)))
+		return retry.Permanent(cause.TargetNotEmpty.Mark(errors.New("the target has data, and data_save_mode is " + p.DataMode)))
 	case DeleteRows:
 		return p.target.Truncate(ctx)
 	}

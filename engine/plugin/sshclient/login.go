@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -173,7 +174,9 @@ func (l *Login) explain(err error) error {
 	}
 	// The library has no type for a refusal.
 	if text := err.Error(); strings.Contains(text, "unable to authenticate") || strings.Contains(text, "unexpected message type 51") {
-		return l.Options.Problem(l.Credential, "", "%s rejected the login of user %q", l.Address(), l.user)
+		problem := l.Options.Problem(l.Credential, "", "%s rejected the login of user %q", l.Address(), l.user)
+		problem.Facts.Code = cause.LoginRejected
+		return problem
 	}
 	if errors.As(err, new(*ssh.AlgorithmNegotiationError)) {
 		problem := l.Options.Problem(l.Prefix+Host, "", "%s: %v", l.Address(), err)

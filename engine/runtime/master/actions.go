@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/runtime/task"
@@ -239,5 +240,5 @@ func (l *leadership) endJob(ctx context.Context, e End) error {
 func failForcedCancel(reason error) state.Move {
 	message := fmt.Sprintf("the cancel was forced after %v: %v; restoring the job (-r) commits them first",
 		cancelWithin, reason)
-	return state.Move{To: state.Failing, Allowed: immediately, Error: message}
+	return state.Move{To: state.Failing, Allowed: immediately, Error: message, Failure: &state.Failure{Cause: state.CauseOf(cause.TimeLimit)}}
 }

@@ -7,6 +7,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/record"
 	"seikan/engine/runtime/rpc"
 )
@@ -52,7 +53,7 @@ func (d *decider) nextStatus(j JobSnapshot, p PipelineSummary, attempt PipelineS
 	}
 	if limit := attemptTimeLimit(attempt); limit > 0 && d.Now-attempt.Since > limit {
 		message := advice.New("no progress for %v: %s", limit, activities(attempt, reports))
-		row.Failure = &state.Failure{Parts: advice.Pack(message)}
+		row.Failure = &state.Failure{Parts: advice.Pack(message), Cause: state.CauseOf(cause.TimeLimit)}
 		return endAttempt(row, state.PipelineFailed, state.ReasonFailure, message.Error())
 	}
 	return Save{Pipeline: row}
@@ -98,7 +99,7 @@ func (d *decider) endByNode(p PipelineSummary, attempt PipelineSnapshot, reports
 		at := attempt.Placement[name]
 		if d.isLost(at.Node, at.Incarnation) {
 			message := advice.New("node %s was lost while it ran %s", at.Addr, taskTitle(name))
-			row.Failure = &state.Failure{Node: at.Addr, Parts: advice.Pack(message)}
+			row.Failure = &state.Failure{Node: at.Addr, Parts: advice.Pack(message), Cause: state.CauseOf(cause.NodeLost)}
 			return endAttempt(row, state.PipelineFailed, state.ReasonOffline, message.Error()), true
 		}
 		if reports[i].State == rpc.Stopped {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/runtime/crash"
 	"seikan/engine/runtime/task"
 )
@@ -32,7 +33,7 @@ func RecordCrash(ctx context.Context, jobs *state.Jobs, addr string, c crash.Cra
 		return nil
 	}
 	what, remedy := explainCrash(addr, c.Cause)
-	details := state.Failure{RootCause: what, Node: addr, Stack: task.CutStack(c.Stack), Crashed: c.Process}
+	details := state.Failure{RootCause: what, Node: addr, Stack: task.CutStack(c.Stack), Crashed: c.Process, Cause: state.CauseOf(cause.Crashed)}
 	count, err := jobs.AddCrash(ctx, job.ID, c.At, details, crashWindow)
 	if err != nil || count < crashLimit {
 		return err
@@ -42,7 +43,7 @@ func RecordCrash(ctx context.Context, jobs *state.Jobs, addr string, c crash.Cra
 		return err
 	}
 	reason := fmt.Sprintf("%s, %d times within an hour: %s; %s", state.CrashesNodes, count, what, remedy)
-	failure := &state.Failure{Summary: reason, Node: addr, Permanent: true}
+	failure := &state.Failure{Summary: reason, Node: addr, Permanent: true, Cause: state.CauseOf(cause.Crashed)}
 	_, err = jobs.Move(ctx, job.ID, state.Move{To: state.Failing, Allowed: failWithin, Error: reason, Failure: failure})
 	return err
 }

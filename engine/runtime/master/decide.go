@@ -5,6 +5,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/runtime/rpc"
 )
 
@@ -105,7 +106,7 @@ func (d *decider) decideInitializing(j JobSnapshot) {
 	case !j.Missing.IsZero():
 		d.emit(Hold{id, j.Missing})
 	case d.overdue(j):
-		d.failFor(j, fmt.Sprintf("planning took longer than %v: a source or sink does not respond", timeLimit(j)))
+		d.failFor(j, cause.Timeout, fmt.Sprintf("planning took longer than %v: a source or sink does not respond", timeLimit(j)))
 	case !j.Planning:
 		d.emit(Plan{id})
 	}
@@ -119,8 +120,8 @@ func (d *decider) fail(j JobSnapshot, reason string, details *state.Failure) {
 }
 
 // failFor is fail for a reason of the master's own, which quotes no error.
-func (d *decider) failFor(j JobSnapshot, reason string) {
-	d.fail(j, reason, &state.Failure{Summary: reason})
+func (d *decider) failFor(j JobSnapshot, code cause.Code, reason string) {
+	d.fail(j, reason, &state.Failure{Summary: reason, Cause: state.CauseOf(code)})
 }
 
 // behindAnother is why most jobs of a queue wait.
@@ -161,7 +162,7 @@ func (d *decider) decideWaiting(j JobSnapshot) {
 	case j.Job.Status != state.Pending && j.Job.Status != state.Scheduled:
 		d.queue(j, Wait{}) // stores the plan summary before the job fails, so that the plan can be inspected
 	default:
-		d.failFor(j, "NoEnoughResourceException: "+reason.String())
+		d.failFor(j, cause.NoNode, "NoEnoughResourceException: "+reason.String())
 	}
 }
 
@@ -215,7 +216,7 @@ func advanceTo(j JobSnapshot, to state.Status) state.Move {
 func (d *decider) stopBeforeStart(j JobSnapshot) {
 	// Canceling a restored job would delete the checkpoints that it was restored from.
 	if j.Job.Desired != state.WantCancel && j.Job.RestoredFrom != "" {
-		d.failFor(j, "stopped before it ran; its checkpoints are kept")
+		d.failFor(j, cause.Other, "stopped before it ran; its checkpoints are kept")
 		return
 	}
 	d.emit(Move{j.Job.ID, moveTo(j, state.Canceling)})
@@ -236,7 +237,7 @@ func (d *decider) decideRunning(j JobSnapshot) {
 	if limit := j.Summary.DirtyMaxCount; limit > 0 && j.Dirty > limit {
 		reason := advice.New("%d rejected rows in all pipelines exceed env.dirty.max-count = %d", j.Dirty, limit).
 			For(advice.Console, "%d rows rejected, more than the job's limit of %d", j.Dirty, limit)
-		d.fail(j, reason.Error(), &state.Failure{Summary: reason.Error(), Parts: advice.Pack(reason)})
+		d.fail(j, reason.Error(), &state.Failure{Summary: reason.Error(), Parts: advice.Pack(reason), Cause: state.CauseOf(cause.RowRejected)})
 		return
 	}
 	if !d.decideSaveModes(j) {
@@ -297,7 +298,7 @@ func (d *decider) beginSavepoint(j JobSnapshot) {
 // failOverdueSavepoint fails a job whose savepoint takes too long.
 func (d *decider) failOverdueSavepoint(j JobSnapshot) {
 	if j.Job.Status == state.DoingSavepoint && d.overdue(j) {
-		d.failFor(j, fmt.Sprintf("the savepoint took longer than %v; restore the job from its latest checkpoint (-r)",
+		d.failFor(j, cause.TimeLimit, fmt.Sprintf("the savepoint took longer than %v; restore the job from its latest checkpoint (-r)",
 			timeLimit(j)))
 	}
 }

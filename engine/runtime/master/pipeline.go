@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/runtime/rpc"
 )
 
@@ -31,7 +32,7 @@ func (d *decider) decidePipeline(j JobSnapshot, p PipelineSummary, tasks []strin
 // beginAttempt places the next attempt of a pipeline, or holds the job with the reason why it cannot.
 func (d *decider) beginAttempt(j JobSnapshot, p PipelineSummary, tasks []string) {
 	if !j.Missing.IsZero() && j.Job.Status == state.DoingSavepoint {
-		d.failFor(j, "stopped without a savepoint; its checkpoints are kept: "+j.Missing.String())
+		d.failFor(j, cause.Other, "stopped without a savepoint; its checkpoints are kept: "+j.Missing.String())
 		return
 	}
 	// A placement in doubt is written again if possible, since its slots are reserved already.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/runtime/rpc"
 )
 
@@ -136,7 +137,7 @@ func (d *decider) failIfStranded(j JobSnapshot) bool {
 		return false
 	}
 	reason := hasLeft(argumentOf(j.Job), j.home())
-	d.fail(j, reason, &state.Failure{Summary: reason, Node: j.home().Addr, Permanent: true})
+	d.fail(j, reason, &state.Failure{Summary: reason, Node: j.home().Addr, Permanent: true, Cause: state.CauseOf(cause.NoNode)})
 	return true
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/plan"
@@ -107,7 +108,8 @@ func (p *planner) plan(ctx context.Context, job state.Job) (out Planned, wait Wa
 	case err != nil || !located.Wait.IsZero():
 		return out, located.Wait, err
 	case located.Refusal != "":
-		details := &state.Failure{Summary: "the job has no node for its local files", RootCause: located.Refusal, Permanent: true}
+		details := &state.Failure{Summary: "the job has no node for its local files", RootCause: located.Refusal, Permanent: true,
+			Cause: state.CauseOf(cause.NoNode)}
 		return Planned{Error: located.Refusal, Failure: details}, Wait{}, nil
 	case out.Summary != nil:
 	case located.Node == nil || located.Node.Info.ID == p.cluster.Node:
@@ -136,7 +138,7 @@ func (p *planner) planOn(ctx context.Context, addr, jobID string) (out Planned, 
 	switch {
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
 		reason := fmt.Sprintf("planning took longer than %v: a source or sink does not respond", planWithin)
-		return Planned{Error: reason, Failure: &state.Failure{Summary: reason}}, Wait{}
+		return Planned{Error: reason, Failure: &state.Failure{Summary: reason, Cause: state.CauseOf(cause.Timeout)}}, Wait{}
 	case err != nil:
 		return out, waitForNode(addr, "it has the job's files, and cannot plan the job: "+secret.Conceal(err.Error()))
 	}

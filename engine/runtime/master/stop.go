@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/runtime/rpc"
 )
 
@@ -87,7 +88,7 @@ func (d *decider) settle(j JobSnapshot, p PipelineSummary, attempt PipelineSnaps
 	case attempt.Row.Permanent:
 		d.fail(j, attempt.Row.Error, nil)
 	case failedByItself && !j.Missing.IsZero(): // the workers lack the key, too
-		d.failFor(j, "stopped without cleaning up; its checkpoints are kept: "+j.Missing.String())
+		d.failFor(j, cause.Other, "stopped without cleaning up; its checkpoints are kept: "+j.Missing.String())
 	case d.Now-attempt.Since > time.Second && d.allStopped(j, p.ID, attempt):
 		d.beginAttempt(j, p, tasks)
 	}

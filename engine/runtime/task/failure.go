@@ -11,11 +11,13 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
+	"seikan/engine/plugin/readiness"
 	"seikan/engine/runtime/fault"
 )
 
@@ -24,7 +26,8 @@ type vertexError struct {
 	error
 	vertex int // its ID in the job's graph
 	plugin string
-	line   int // of its block in the job's text
+	line   int         // of its block in the job's text
+	place  cause.Facts // its side and its connection
 }
 
 func (e *vertexError) Unwrap() error { return e.error }
@@ -50,6 +53,9 @@ func located(err error, first int, p *plan.Pipeline, vertex int) error {
 	if isTransform := vertex > 0 && vertex <= len(p.Transforms); !isTransform { // see transform.withoutValues
 		err = p.Exposure(vertex).Error(err)
 	}
+	if readiness.IsOfSource(err) { // a sink has asked the source
+		vertex = 0
+	}
 	e := &vertexError{error: err, vertex: first + vertex}
 	var spec *option.Spec
 	var options *option.Values
@@ -59,12 +65,15 @@ func located(err error, first int, p *plan.Pipeline, vertex int) error {
 			spec = p.Source.Factory.Spec
 		}
 		options = p.Source.Options
+		e.place = cause.Facts{Side: cause.Source, Connection: p.Source.Connection}
 	case sink < 0:
 		spec = p.Transforms[vertex-1].Factory.Spec
 		options = p.Transforms[vertex-1].Options
+		e.place = cause.Facts{Side: cause.Transform}
 	case sink < len(p.Sinks):
 		spec = p.Sinks[sink].Factory.Spec
 		options = p.Sinks[sink].Tables[0].Options
+		e.place = placeOf(p.Sinks[sink])
 	default: // the sink of rejected rows, which is not in the graph
 		return err
 	}
@@ -75,6 +84,11 @@ func located(err error, first int, p *plan.Pipeline, vertex int) error {
 		e.line = options.Pos().Line
 	}
 	return e
+}
+
+// placeOf returns the side and the connection of a sink.
+func placeOf(s *plan.SinkNode) cause.Facts {
+	return cause.Facts{Side: cause.Sink, Connection: s.Connection}
 }
 
 const (
@@ -111,7 +125,7 @@ func Describe(err error) *state.Failure {
 		out.Stack = CutStack(bug.Stack)
 	}
 	out.Parts = advice.Pack(err)
-	out.Summary = secret.Conceal(summarize(err, out.Code))
+	out.Cause, out.Summary = causeOf(err)
 	return out
 }
 

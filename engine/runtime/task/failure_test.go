@@ -13,6 +13,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
@@ -42,6 +43,7 @@ func TestDescribeBeginsWithTheRootCause(t *testing.T) {
 			state.Failure{RootCause: "url is missing", Code: "CFG-020", Line: 7, Permanent: true, Summary: "a source, transform or sink cannot work as configured"}},
 	} {
 		c.want.Parts = advice.Pack(c.err)
+		c.want.Cause = state.CauseOf(cause.OfSummary(c.want.Summary))
 		if got := Describe(c.err); !reflect.DeepEqual(*got, c.want) {
 			t.Errorf("%q: %+v\nwant %+v", c.err, *got, c.want)
 		}
@@ -71,6 +73,9 @@ func TestFailureNamesItsVertex(t *testing.T) {
 		got := Describe(err)
 		if got.Vertex != vertex {
 			t.Errorf("vertex %d, not %d: %v", got.Vertex, vertex, err)
+		}
+		if side := []string{cause.Source, cause.Transform, cause.Sink}[vertex-1]; got.Cause.Side != side {
+			t.Errorf("the cause is %+v, not on the side %s", got.Cause, side)
 		}
 		if panics := vertex == 1; panics != strings.Contains(got.Stack, "failure_test.go") || (panics && got.RootCause != "panic: out of range") {
 			t.Errorf("%+v", got)

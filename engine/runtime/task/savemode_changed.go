@@ -39,7 +39,7 @@ func atPreparedSink(err error, p *plan.Plan, pipeline *plan.Pipeline, s *plan.Si
 		return located(inVertex(pipeline.Source.Action, err), first, pipeline, 0)
 	}
 	vertex := pipeline.SinkVertex(slices.Index(sinksToPrepare(p, pipeline), s))
-	return located(inVertex(s.Action, err), first, pipeline, vertex)
+	return located(placeOf(s).Mark(inVertex(s.Action, err)), first, pipeline, vertex) // the sink of rejected rows is no vertex
 }
 
 // prepareTargets is the function SaveModes, after it has prepared the targets that a changed job file gives to the job's tables.

@@ -204,7 +204,8 @@ func (c *Subtask) Run(ctx context.Context) (err error) {
 		}
 	}
 	if c.dirty != nil {
-		run(c.dirty.runner.run, func() int { return c.sinkVertex(len(c.runners)) })
+		writeRejected := func(ctx context.Context) error { return placeOf(c.dirty.runner.node).Mark(c.dirty.runner.run(ctx)) }
+		run(writeRejected, func() int { return c.sinkVertex(len(c.runners)) })
 	}
 	run(c.read, c.meter.working)
 	return group.Wait()

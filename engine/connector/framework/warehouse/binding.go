@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/fit"
-	"seikan/engine/plugin/readiness"
 	"seikan/engine/record"
 	"seikan/engine/record/fold"
 	"seikan/engine/record/textvalue"
@@ -33,7 +33,7 @@ func (s *Sink) bind(t *Table) (*binding, error) {
 		stored := t.Find(in.Name)
 		switch {
 		case stored == nil || b.Schema.Index(stored.Name) >= 0:
-			return nil, retry.Permanent(readiness.Unfit.Mark(advice.Errorf(
+			return nil, retry.Permanent(cause.TargetUnfit.Mark(advice.Errorf(
 				"table %s has no writable column %s; add it or, if it is computed or reserved, rename or remove it with a transform",
 				advice.Plain(t.Path), advice.Column(in.Name))))
 		case stored.Type.Kind == record.Null:

@@ -24,7 +24,6 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/connpool"
-	"seikan/engine/plugin/readiness"
 	"seikan/engine/plugin/sshclient"
 )
 
@@ -242,11 +241,7 @@ func Blame(opts *option.Values, key string, err error) error {
 	if err == nil || !retry.IsPermanent(err) || errors.As(err, new(conf.Diagnostic)) {
 		return err
 	}
-	problem := opts.Problem(key, "", "%v", err)
-	if readiness.CauseOf(err) != "" { // for the summary of the failure
-		problem.Cause = advice.AboutSetup(err)
-	}
-	return problem
+	return opts.Problem(key, "", "%v", err)
 }
 
 // Open opens a database and makes one connection. The caller must Release the connection and close the lease.

@@ -11,7 +11,6 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
-	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
@@ -45,7 +44,7 @@ func probe(ctx context.Context, job plugin.Job, opts *option.Values, search stri
 	}
 	db, conn, err := Open(ctx, d, c.ForProbe())
 	if err != nil {
-		return found, blameWithCause(opts, err)
+		return found, Blame(opts, "url", err)
 	}
 	system, names, err := survey(ctx, conn, d, search)
 	if err = errors.Join(err, Release(conn, false), db.Close()); err != nil {
@@ -54,16 +53,6 @@ func probe(ctx context.Context, job plugin.Job, opts *option.Values, search stri
 	found.System = system
 	found.List(names)
 	return found, nil
-}
-
-// blameWithCause is Blame for the URL, but keeps the server's error, whose code tells whether the login was rejected.
-func blameWithCause(opts *option.Values, err error) error {
-	blamed := Blame(opts, "url", err)
-	if problem, ok := blamed.(conf.Diagnostic); ok && problem.Cause == nil {
-		problem.Cause = err
-		return problem
-	}
-	return blamed
 }
 
 // ForProbe returns the options for a connection of its own that only looks at the database and changes nothing.

@@ -9,6 +9,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -172,6 +173,9 @@ func (ANSI) BindColumn(*Target, int) func(arrow.Array) Cell { return nil }
 
 // Topic knows no more than SQLSTATE says.
 func (ANSI) Topic(error) Topic { return AnyTopic }
+
+// Cause leaves the code to the SQLSTATE.
+func (ANSI) Cause(error) cause.Code { return "" }
 
 // OutOfRange recognizes no such error.
 func (ANSI) OutOfRange(error) bool { return false }

@@ -9,6 +9,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
@@ -173,6 +174,8 @@ type Types interface {
 type Errors interface {
 	// Classify returns the kind of a database error.
 	Classify(err error) Failure
+	// Cause returns the code of a database error whose SQLSTATE does not tell it, or "".
+	Cause(err error) cause.Code
 	// Duplicate reports whether a row was refused because another one has the same value in a unique column.
 	Duplicate(err error) bool
 	// Full reports whether a connection was refused because the server, the database or the user has too many.

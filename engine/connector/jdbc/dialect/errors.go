@@ -10,6 +10,7 @@ import (
 	"syscall"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/retry"
 )
 
@@ -101,7 +102,14 @@ func Failed(d Dialect, err error, statement string) error {
 
 // NotConnected wraps the error of an attempt to connect to an address.
 func NotConnected(d Dialect, err error, address string) error {
-	return advice.AboutSetup(Annotate(d, err, "", "connecting to %s", advice.Plain(address)))
+	err = Annotate(d, err, "", "connecting to %s", advice.Plain(address))
+	switch code := cause.Of(err).Code; {
+	case code == cause.Timeout:
+		err = cause.Unreachable.Mark(err)
+	case !code.IsAboutConnection():
+		err = cause.ConnectionFailed.Mark(err)
+	}
+	return advice.AboutSetup(err)
 }
 
 // StatementError is the error of a driver within the result of Failed.
@@ -125,6 +133,7 @@ func Annotate(d Dialect, err error, statement, format string, args ...any) error
 	if hint := d.Hint(err, statement); hint != nil {
 		wrapped = advice.Errorf("%w; %s", wrapped, hint)
 	}
+	wrapped = d.Cause(err).Mark(wrapped)
 	if d.Full(err) {
 		return retry.Full(wrapped)
 	}

@@ -13,6 +13,7 @@ import (
 	"seikan/engine/connector/jdbc/bridge"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/plugin/fit"
 )
 
@@ -73,6 +74,27 @@ func (d *database) Classify(err error) dialect.Failure {
 		return dialect.Permanent
 	}
 	return cmp.Or(failures[e.State], failures[e.State[:min(2, len(e.State))]])
+}
+
+// causes has the vendor codes whose SQLSTATE does not tell the cause. Unverified.
+var causes = map[*product]map[int]cause.Code{
+	oracle: {1005: cause.LoginRejected, 1017: cause.LoginRejected, 28000: cause.LoginRejected, 28001: cause.LoginRejected,
+		1031: cause.PermissionDenied, 942: cause.TableMissing},
+	sqlServer: {18456: cause.LoginRejected, 229: cause.PermissionDenied, 262: cause.PermissionDenied, 208: cause.TableMissing},
+	dameng:    {-2501: cause.LoginRejected, -2106: cause.TableMissing},
+	db2:       {-204: cause.TableMissing},
+}
+
+// Cause implements dialect.Errors.
+func (d *database) Cause(err error) cause.Code {
+	switch e, ok := errors.AsType[*bridge.Error](err); {
+	case !ok:
+		return ""
+	case errors.Is(err, syscall.ECONNREFUSED):
+		return cause.Unreachable
+	default:
+		return causes[d.product][e.Code]
+	}
 }
 
 // KeepsTransaction asks SQL Server, where errors in triggers and failed conversions end the transaction (SET XACT_ABORT, Remarks).

@@ -13,6 +13,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/lazyregexp"
 )
 
@@ -68,6 +69,23 @@ func (family) Full(err error) bool {
 		return false
 	}
 	return e.Number == 1040 || e.Number == 1203 || (e.Number == 1226 && strings.Contains(e.Message, "max_user_connections"))
+}
+
+// Cause implements dialect.Errors.
+func (family) Cause(err error) cause.Code {
+	e, fromServer := errors.AsType[*mysql.MySQLError](err)
+	if !fromServer {
+		return ""
+	}
+	switch e.Number {
+	case accessDenied, 1698, 1862, 3118, 4151: // also a missing password, an expired one, and a locked account
+		return cause.LoginRejected
+	case 1044, 1142, 1143, 1227, 1370:
+		return cause.PermissionDenied
+	case 1146:
+		return cause.TableMissing
+	}
+	return ""
 }
 
 // Topic implements dialect.Errors.

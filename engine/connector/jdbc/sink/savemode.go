@@ -7,8 +7,8 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/retry"
-	"seikan/engine/plugin/readiness"
 	"seikan/engine/plugin/savemode"
 )
 
@@ -35,7 +35,7 @@ func (s *sink) applySaveModes(ctx context.Context, conn *sql.Conn, info *dialect
 	alteredBefore := s.dry && s.evolvedBefore
 	if keepsTable && !alteredBefore && !alteredLater {
 		if err := s.CheckFits(info); err != nil {
-			return retry.Permanent(s.withAdditions(ctx, conn, info, readiness.Unfit.Mark(err)))
+			return retry.Permanent(s.withAdditions(ctx, conn, info, cause.TargetUnfit.Mark(err)))
 		}
 	}
 	switch plan.Data {
@@ -70,7 +70,7 @@ func (s *sink) applySchemaStep(ctx context.Context, conn *sql.Conn, step savemod
 
 // missingTable returns the error for a target that does not exist, in SeaTunnel's own words.
 func (s *sink) missingTable() error {
-	return retry.Permanent(readiness.NotFound.Mark(advice.Errorf("The sink table not exist: %s; create it, or %s",
+	return retry.Permanent(cause.TargetMissing.Mark(advice.Errorf("The sink table not exist: %s; create it, or %s",
 		advice.Plain(s.Path), advice.Set("schema_save_mode", savemode.CreateIfMissing))))
 }
 
@@ -95,7 +95,7 @@ func (s *sink) requireEmpty(ctx context.Context, conn *sql.Conn) error {
 		return err
 	}
 	// SeaTunnel's own words
-	return retry.Permanent(readiness.NotEmpty.Mark(advice.Errorf("The target data source already has data: %s; %s, or %s",
+	return retry.Permanent(cause.TargetNotEmpty.Mark(advice.Errorf("The target data source already has data: %s; %s, or %s",
 		advice.Plain(s.Path), advice.Set("data_save_mode", savemode.AppendData), advice.Do(advice.Replace, savemode.DropData))))
 }
 

@@ -13,9 +13,9 @@ import (
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/readiness"
 	"seikan/engine/plugin/sshclient"
 	"seikan/engine/record"
 )
@@ -57,16 +57,15 @@ type CaptureOptions struct {
 	Begin func(ctx context.Context, conn *sql.Conn, table string) (snapshot string, err error)
 }
 
-type missingTable struct{ error }
-
-func (e missingTable) Parts() *advice.Message { return advice.Of(e.error) }
-
-func tableNotFound(err error) error {
-	return retry.Permanent(readiness.NoSourceTable.Mark(missingTable{err}))
+func tableNotFound(table string, err error) error {
+	return retry.Permanent(cause.Facts{Code: cause.TableMissing, Table: table}.Mark(err))
 }
 
 // IsMissingTable reports whether an error is about a table that the catalog does not describe.
-func IsMissingTable(err error) bool { return errors.As(err, new(missingTable)) }
+func IsMissingTable(err error) bool {
+	facts := cause.Of(err)
+	return facts.Code == cause.TableMissing && facts.Table != "" // the error of a statement names none
+}
 
 // NewCapture finds the tables.
 func NewCapture(ctx context.Context, job plugin.Job, c *Connection, o CaptureOptions) (*Capture, error) {

@@ -238,12 +238,12 @@ func (t *table) fromCatalog(ctx context.Context, conn *sql.Conn, d dialect.Diale
 					"if seikan copy should still create views and other objects"
 				return retry.Permanent(fmt.Errorf(text, t.path))
 			} else if near != "" {
-				return tableNotFound(advice.Errorf("table %s not found in the %s database; did you mean %s?",
+				return tableNotFound(t.path.String(), advice.Errorf("table %s not found in the %s database; did you mean %s?",
 					advice.Plain(t.path), advice.Plain(d.Name()), advice.Plain(near)))
 			}
 		}
 		path, system := advice.Plain(t.path), advice.Plain(d.Name())
-		return tableNotFound(advice.New("table %s not found in the %s database; check table_path", path, system).
+		return tableNotFound(t.path.String(), advice.New("table %s not found in the %s database; check table_path", path, system).
 			For(advice.Copy, "table %s not found in the %s database; check the name of the table", path, system).
 			For(advice.Console, "table %s not found in the %s database; check the name of the table", path, system))
 	}

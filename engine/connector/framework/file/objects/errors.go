@@ -28,6 +28,7 @@ func (s *System) wrap(err error) error {
 	if failed.Hint != "" {
 		err = advice.Errorf("%s: %w (%s)", where, failed.Err, s.hint(failed.Hint))
 	}
+	err = failed.CauseFacts().Mark(err)
 	if _, explained := s.bucket.(transfer.DenialExplainer); explained && failed.Denied {
 		return retry.Permanent(denied{err})
 	}

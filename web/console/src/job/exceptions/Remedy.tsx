@@ -15,12 +15,12 @@ import { Bones } from '../Bones'
 import { useText } from '../text'
 
 /** The button that leads to the fix of a failure. Nothing changes before the user confirms it there. */
-export function Remedy({ job, diagnosis: { action, side } }: { job: JobDetails; diagnosis: Diagnosis }) {
+export function Remedy({ job, diagnosis: { action, side, cause } }: { job: JobDetails; diagnosis: Diagnosis }) {
   const t = useText()
   const saved = useSaved(job.saved_as).data
   if (job.saved_as && !saved) return <Bones lines={1} />
   // A run that has failed before it was planned does not know its systems.
-  const connections = connectionsOf(job.sources?.length ? job : (saved ?? job), side)
+  const connections = cause?.connection ? [cause.connection] : connectionsOf(job.sources?.length ? job : (saved ?? job), side)
   if (action === 'edit_connection' && connections.length > 0) {
     return (
       <div className="row">
