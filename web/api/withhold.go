@@ -115,6 +115,9 @@ func (w withholder) fields(v reflect.Value, jobID string) {
 	if verbatim[v.Type()] { // the nodes redact their logs
 		return
 	}
+	if v.Type() == reflect.TypeFor[state.Cause]() && w.hidden != nil && w.hidden(jobID) {
+		v.FieldByName("Table").SetString("") // it comes from the error; the job's connections are public
+	}
 	if field, ok := v.Type().FieldByName("JobID"); ok && field.Type.Kind() == reflect.String {
 		if id, err := v.FieldByIndexErr(field.Index); err == nil && id.String() != "" {
 			jobID = id.String()

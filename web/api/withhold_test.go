@@ -41,3 +41,15 @@ func TestADifferenceBeforeARunIsNotItsState(t *testing.T) {
 		t.Errorf("%+v", tables)
 	}
 }
+
+func TestTheCauseOfAHiddenRunNamesNoTable(t *testing.T) {
+	outsider := withholder{hidden: func(jobID string) bool { return jobID == "1" }}
+	jobs := []Job{{JobID: "1"}, {JobID: "2"}}
+	for i := range jobs {
+		jobs[i].Cause.Table = "salaries"
+	}
+	got := outsider.answer(jobs, "").([]Job)
+	if got[0].Cause.Table != "" || got[1].Cause.Table == "" || jobs[0].Cause.Table == "" {
+		t.Errorf("the causes are %+v and %+v", got[0].Cause, got[1].Cause)
+	}
+}
