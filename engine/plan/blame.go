@@ -16,7 +16,7 @@ func (b *builder) blame(n *node, from int) {
 		if cause.Of(*p).Side == cause.Source {
 			blamed = n.onlySource()
 		}
-		if blamed != nil {
+		if blamed != nil && !p.Warning {
 			p.Facts.Side, p.Facts.Connection = blamed.kind, blamed.connection
 		}
 	}

@@ -147,7 +147,9 @@ func (b *builder) inputs(n *node) []*record.Schema {
 func (b *builder) planTransforms(order []*node) (all []*node) {
 	for _, n := range order {
 		all = append(all, n)
+		from := len(*b.problems)
 		choice := b.planTransform(n)
+		b.blame(n, from) // a problem within a query has a position of its own
 		for choice != nil && len(choice.further) > 0 {
 			n, choice = b.planFurtherRules(n, choice)
 			all = append(all, n)
