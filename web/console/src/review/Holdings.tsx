@@ -30,15 +30,17 @@ export function Holdings({ job, holdings }: { job: SavedDetails; holdings: reado
   )
 }
 
-/** The table of what several jobs hold. Those that hold only their versions come last, together. */
+/** The table of what several jobs hold. Those that lose the most come first, and those with only their versions last, together. */
 export function HoldingsOfJobs({ jobs }: { jobs: readonly { name: string; holdings?: Holding[] }[] }) {
   const format = useFormat()
   const holdsMore = (job: (typeof jobs)[number]) => job.holdings?.some(holding => holding.kind !== 'versions')
+  const losses = (job: (typeof jobs)[number]) => job.holdings?.filter(holding => holding.outcome !== 'kept').length ?? 0
+  const others = jobs.filter(holdsMore).toSorted((a, b) => losses(b) - losses(a))
   const plain = jobs.filter(job => !holdsMore(job))
   const count = plain.reduce((sum, job) => sum + (job.holdings?.[0]?.count ?? 0), 0)
   return (
     <HoldingsTable className="table-wrap of-jobs">
-      {jobs.filter(holdsMore).map(({ name, holdings = [] }) => (
+      {others.map(({ name, holdings = [] }) => (
         <Rows key={name} title={name} holdings={holdings} />
       ))}
       {plain.length > 0 && <Rows title={format.list(plain.map(job => job.name))} holdings={[{ kind: 'versions', count, outcome: 'released' }]} />}
