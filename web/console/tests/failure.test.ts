@@ -116,7 +116,7 @@ test('the remedy for a refused login changes the password and runs the job again
   await click(page, `Edit connection ${name}`)
   await page.getByLabel('New password').fill('second-secret')
   await click(page, 'Save connection')
-  await click(page, 'Rerun jobs')
+  await click(page, 'Run job')
   await expect.poll(() => target.query('SELECT count(*) FROM items')).toBe('2')
 })
 

@@ -22,13 +22,15 @@ import { UsedBy } from './UsedBy'
 interface Props {
   /** Undefined for a new connection. */
   stored?: ConnectionView
+  /** Jobs have failed at its login, so the form begins at the password. */
+  loginFailed?: boolean
   close: () => void
   /** Called after the connection is stored. The caller closes the drawer. */
   saved: (name: string) => void | Promise<void>
 }
 
 /** Creates or changes a connection. It sends only what was typed, and tests from all nodes before it saves. */
-export function ConnectionForm({ stored, close, saved }: Props) {
+export function ConnectionForm({ stored, loginFailed, close, saved }: Props) {
   const t = useText()
   const types = useGet('/connection-types')
   const [name, setName] = useState(stored?.name ?? '')
@@ -115,7 +117,7 @@ export function ConnectionForm({ stored, close, saved }: Props) {
       <ConnectionFields
         key={choices}
         system={system}
-        draft={{ plugin, options, stored, typed, type }}
+        draft={{ plugin, options, stored, typed, type, focused: loginFailed ? 'password' : undefined }}
         loginRejected={!!outcome?.results.some(result => result.login_rejected)}
       />
       <Field label={t('teamGroup')} hint={t('teamGroupHint')} autoComplete="off" value={group} onChange={e => setGroup(e.target.value)} />

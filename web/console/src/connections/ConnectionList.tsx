@@ -4,6 +4,7 @@ import type { ConnectionView } from '../api/client'
 import { Empty } from '../components/Blank'
 import { useFilters } from '../components/filters'
 import { type Column, Table } from '../components/Table'
+import { statuses, statusOf } from './status'
 import { productOf, systemOf } from './systems'
 import { useText } from './text'
 
@@ -21,20 +22,13 @@ export function ConnectionList({ connections, columns }: Props) {
   const rows = connections
     ?.filter(c => `${c.name} ${c.address}`.toLowerCase().includes(q.toLowerCase()))
     .filter(c => !system || systemOf(c) === system)
-    .sort((a, b) => Number(!a.problem) - Number(!b.problem))
+    .sort((a, b) => statuses.indexOf(statusOf(a)) - statuses.indexOf(statusOf(b)))
   return (
     <div>
       <div className="filters">
         <div className="search">
           <SearchIcon className="i" aria-hidden />
-          <input
-            className="input"
-            placeholder={t('search')}
-            aria-label={t('search')}
-            data-search
-            value={q}
-            onChange={e => filter({ q: e.target.value })}
-          />
+          <input className="input" placeholder={t('search')} aria-label={t('search')} data-search value={q} onChange={e => filter({ q: e.target.value })} />
         </div>
         <select className="input auto" aria-label={t('system')} value={system} onChange={e => filter({ system: e.target.value })}>
           <option value="">{t('anySystem')}</option>

@@ -3,7 +3,7 @@ import './connections.css'
 import { CableIcon, OctagonXIcon, PlusIcon } from 'lucide-react'
 import { useState } from 'react'
 
-import { api, type ConnectionView } from '../api/client'
+import { api, type ConnectionView, type SavedJob } from '../api/client'
 import { get, useGet } from '../api/queries'
 import { Empty, Failure } from '../components/Blank'
 import { useFilters } from '../components/filters'
@@ -11,18 +11,28 @@ import { FormDialog } from '../components/FormDialog'
 import { notify } from '../components/Notice'
 import { RoleButton } from '../components/RoleButton'
 import { useFormat } from '../i18n/format'
-import { actOn } from '../saved/saved'
+import type { Repair } from '../incidents/incident'
+import IncidentRow from '../incidents/IncidentRow'
+import { keyOf } from '../incidents/key'
+import RepairDialogs from '../incidents/RepairDialogs'
 import { mayAct, useAccess } from '../shell/access'
 import { Page } from '../shell/Page'
 import { useColumns } from './columns'
 import { ConnectionForm } from './ConnectionForm'
 import { ConnectionList } from './ConnectionList'
+import { statusOf } from './status'
 import { useText } from './text'
 
-type Asked = { add: true } | { edit: ConnectionView } | { remove: string } | { rerun: string[] }
+type Asked = { add: true } | { edit: ConnectionView } | { remove: string } | { repair: Repair }
 
-/** How many failing connections get a note above the list. */
+/** How many incidents, and how many failed tests, get a note above the list. */
 const maxNotes = 3
+
+/** Whether a job has not succeeded since a failure that is not known to be that of another connection. */
+function mayHaveFailedAt(connection: string, { health, last_status: status }: SavedJob) {
+  const failed = !!health?.failing_since_ms || status === 'FAILED'
+  return failed && (health?.cause?.connection ?? connection) === connection
+}
 
 export function Component() {
   const t = useText()
@@ -43,12 +53,14 @@ export function Component() {
   }
   const saved = async (name: string) => {
     const users = data?.find(c => c.name === name)?.used_by ?? []
-    const failed = (await get('/saved-jobs')).filter(job => users.includes(job.name) && job.last_status === 'FAILED' && !job.paused)
+    const failed = (await get('/saved-jobs')).filter(job => users.includes(job.name) && mayHaveFailedAt(name, job))
     await refetch() // otherwise a form that is opened next may begin with the former values
     notify(t('saved', { name }))
-    setAsked(failed.length ? { rerun: failed.map(job => job.name) } : undefined)
+    setAsked(failed.some(job => !job.paused) ? { repair: { jobs: failed.map(job => job.name) } } : undefined)
   }
-  const failing = data?.filter(c => c.problem) ?? []
+  const failing = data?.filter(c => statusOf(c) === 'failing') ?? []
+  const incidents = (data ?? []).flatMap(c => c.incidents ?? []).sort((a, b) => (b.same_cause?.length ?? 0) - (a.same_cause?.length ?? 0))
+  const failedTests = failing.filter(c => c.problem)
   const count = data?.length ?? 0
   const headline = failing.length ? t('headlineFailing', { count, failing: failing.length }) : t('headline', { count })
   const isEmpty = data?.length === 0
@@ -77,7 +89,16 @@ export function Component() {
       )}
       {(data ? !isEmpty : !error) && (
         <div className="connection-fields">
-          {failing.slice(0, maxNotes).map(c => (
+          {incidents.length > 0 && (
+            <ul className="needs connection-incidents" aria-label={t('incidents')}>
+              {incidents
+                .slice(0, maxNotes)
+                .map(
+                  issue => issue.incident && <IncidentRow key={keyOf(issue)} issue={issue} incident={issue.incident} repair={repair => setAsked({ repair })} />,
+                )}
+            </ul>
+          )}
+          {failedTests.slice(0, maxNotes).map(c => (
             <FailingNote key={c.name} connection={c} edit={() => setAsked({ edit: c })} />
           ))}
           <ConnectionList connections={data} columns={columns} />
@@ -97,17 +118,7 @@ export function Component() {
           <p>{t('removeEffect')}</p>
         </FormDialog>
       )}
-      {asked && 'rerun' in asked && (
-        <FormDialog
-          title={t('rerunTitle', { count: asked.rerun.length })}
-          close={close}
-          send={() => Promise.all(asked.rerun.map(job => actOn(job, 'run')))}
-          action={t('rerun')}
-        >
-          <p>{t('rerunHint')}</p>
-          <p translate="no">{asked.rerun.join(', ')}</p>
-        </FormDialog>
-      )}
+      {asked && 'repair' in asked && <RepairDialogs repair={asked.repair} close={close} />}
     </Page>
   )
 }

@@ -11,6 +11,8 @@ export interface Draft {
   stored?: ConnectionView
   typed: Typed
   type: (values: Typed) => void
+  /** The key of the option whose field gets the focus. */
+  focused?: string
 }
 
 interface Props {
@@ -37,6 +39,7 @@ export function OptionField({ option, draft, error }: Props) {
       spellCheck={false}
       required={option.required && !hasStoredSecret}
       error={error}
+      data-autofocus={option.key === draft.focused || undefined}
       hint={refers ? t('reference') : explained && <Description text={option.doc} draft={draft} />}
       placeholder={option.sensitive ? undefined : placeholderOf(option)}
       value={value}

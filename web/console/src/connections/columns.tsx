@@ -17,12 +17,15 @@ import type { Column } from '../components/Table'
 import { Time } from '../components/Time'
 import { useFormat } from '../i18n/format'
 import { mayAct, useAccess } from '../shell/access'
+import { statusOf } from './status'
 import { productOf, shortAddress, systemOf } from './systems'
 import { useText } from './text'
 import { jobPath } from './UsedBy'
 
 /** Opens the dialog for a connection. */
 type Ask = (asked: { edit: ConnectionView } | { remove: string }) => void
+
+const states = { failing: 'failed', recovering: 'waiting', connected: 'finished' } as const
 
 /** The columns of the list of connections. */
 export function useColumns(ask: Ask): Column<ConnectionView>[] {
@@ -32,7 +35,7 @@ export function useColumns(ask: Ask): Column<ConnectionView>[] {
       {
         id: 'status',
         title: t('status'),
-        cell: c => <Status state={c.problem ? 'failed' : 'finished'}>{t(c.problem ? 'failing' : 'connected')}</Status>,
+        cell: c => <Status state={states[statusOf(c)]}>{t(statusOf(c))}</Status>,
       },
       {
         id: 'name',
@@ -130,18 +133,10 @@ function Actions({ connection, ask }: { connection: ConnectionView; ask: Ask }) 
           </Menu.Target>
           <Menu.Dropdown>
             {!mayEdit && <Menu.Label>{t('needsAdmin')}</Menu.Label>}
-            <Menu.Item
-              disabled={!mayEdit}
-              leftSection={<PencilIcon className="i" aria-hidden />}
-              onClick={() => ask({ edit: connection })}
-            >
+            <Menu.Item disabled={!mayEdit} leftSection={<PencilIcon className="i" aria-hidden />} onClick={() => ask({ edit: connection })}>
               {t('edit')}
             </Menu.Item>
-            <Menu.Item
-              disabled={!mayEdit || inUse}
-              leftSection={<Trash2Icon className="i" aria-hidden />}
-              onClick={() => ask({ remove: name })}
-            >
+            <Menu.Item disabled={!mayEdit || inUse} leftSection={<Trash2Icon className="i" aria-hidden />} onClick={() => ask({ remove: name })}>
               {t(inUse ? 'inUse' : 'remove')}
             </Menu.Item>
           </Menu.Dropdown>

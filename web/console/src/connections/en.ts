@@ -18,6 +18,8 @@ export default {
   status: 'Status',
   connected: 'Connected',
   failing: 'Failing',
+  recovering: 'Recovering',
+  incidents: 'Jobs that could not connect',
   name: 'Name',
   system: 'System',
   usedBy: 'Used by',
@@ -113,8 +115,4 @@ export default {
   testAgain: 'Test again',
   saveAnyway: 'Save anyway',
   saved: '{{name}} saved',
-  rerunTitle_one: 'Rerun {{count}} failed job?',
-  rerunTitle_other: 'Rerun {{count}} failed jobs?',
-  rerunHint: 'These jobs use the connection, and their last run failed. Streaming jobs resume from their position.',
-  rerun: 'Rerun jobs',
 } as const

@@ -19,6 +19,8 @@ export default {
   status: '状态',
   connected: '连接正常',
   failing: '连接失败',
+  recovering: '待恢复',
+  incidents: '连接失败的作业',
   name: '名称',
   system: '系统',
   usedBy: '使用的作业',
@@ -111,7 +113,4 @@ export default {
   testAgain: '重新测试',
   saveAnyway: '仍然保存',
   saved: '{{name}} 已保存',
-  rerunTitle_other: '重新运行 {{count}} 个失败的作业？',
-  rerunHint: '这些作业使用该连接，且最近一次运行失败。流式作业将从当前位点恢复。',
-  rerun: '重新运行',
 } satisfies Chinese<typeof en>

@@ -11,7 +11,7 @@ type Row = NonNullable<Overview['freshness']>[number]
 
 const none = <span className="faint">–</span>
 
-/** How recent the data of the saved jobs is, failed and late ones first. */
+/** How recent the data of the saved jobs without an issue is, the oldest first. */
 export function Freshness({ jobs }: { jobs: Row[] }) {
   const t = useText()
   return (

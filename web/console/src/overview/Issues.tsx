@@ -6,12 +6,17 @@ import type { Issue, Node } from '../api/client'
 import { Status } from '../components/Status'
 import { Time } from '../components/Time'
 import { type Formats, useFormat } from '../i18n/format'
+import type { Repair } from '../incidents/incident'
+import { keyOf } from '../incidents/key'
 import { failureOf } from '../jobs/failure'
 import { namesOf } from '../nodes/slots'
-import { savedPath } from '../saved/saved'
+import { step } from './step'
 import { useText } from './text'
 
 const Cleanups = lazy(() => import('./Cleanups'))
+const Further = lazy(() => import('./Further'))
+const IncidentRow = lazy(() => import('../incidents/IncidentRow'))
+const RepairDialogs = lazy(() => import('../incidents/RepairDialogs'))
 
 const icons: Partial<Record<Issue['kind'], LucideIcon>> = {
   job_failed: OctagonXIcon,
@@ -45,21 +50,26 @@ interface Props {
 export function Issues({ issues: first, more, all, nodes, now }: Props) {
   const t = useText()
   const [expanded, setExpanded] = useState(false)
+  const [repair, setRepair] = useState<Repair>()
   const issues = expanded ? [...first, ...more] : first
-  if (!issues.length) return null
   const names = namesOf(nodes)
+  const row = (issue: Issue) => {
+    const { incident } = issue
+    if (incident && (incident.of_connection || issue.same_cause)) return <IncidentRow key={keyOf(issue)} issue={issue} incident={incident} repair={setRepair} />
+    const name = issue.job_name || (issue.node && (names.get(issue.node) ?? issue.node)) || t('cluster')
+    return <IssueRow key={`${issue.kind} ${issue.job_id} ${issue.job_name} ${issue.node}`} issue={issue} name={name} now={now} />
+  }
   return (
     <>
-      <ul className="needs" aria-label={t('attention')}>
-        {issues.map(issue => (
-          <IssueRow
-            key={`${issue.kind} ${issue.job_id} ${issue.job_name} ${issue.node}`}
-            issue={issue}
-            name={issue.job_name || (issue.node && (names.get(issue.node) ?? issue.node)) || t('cluster')}
-            now={now}
-          />
-        ))}
-      </ul>
+      {issues.length > 0 && (
+        <Suspense fallback={<span className="bone block" style={{ height: 64 * issues.length }} />}>
+          <ul className="needs" aria-label={t('attention')}>
+            {issues.map(row)}
+          </ul>
+        </Suspense>
+      )}
+      {/* It outlasts the incident, whose jobs may succeed while it shows their results. */}
+      <Suspense>{repair && <RepairDialogs repair={repair} close={() => setRepair(undefined)} />}</Suspense>
       {more.length > 0 && (
         <p className="more-needs">
           <button className="btn small" aria-expanded={expanded} onClick={() => setExpanded(!expanded)}>
@@ -94,9 +104,10 @@ function IssueRow({ issue, name, now }: { issue: Issue; name: string; now: numbe
           </span>
         )}
         <p>{rejectedFor || sentence(issue, now, t, format)}</p>
-        {issue.same_cause && <p>{t('sameCause', { count: issue.same_cause.length, jobs: format.list(issue.same_cause.slice(0, 10)) })}</p>}
+        {!!issue.incident?.running && <p>{t('runningAgain', { count: 1 })}</p>}
+        {issue.further && <Further of={issue} />}
       </div>
-      <Time className="num" ms={issue.at_ms} />
+      <Time className="num" ms={issue.incident?.since_ms ?? issue.at_ms} />
       {to ? (
         <Link className="btn" to={to}>
           {t(action)}
@@ -109,40 +120,6 @@ function IssueRow({ issue, name, now }: { issue: Issue; name: string; now: numbe
       <Suspense>{opened && <Cleanups job={name} close={() => setOpened(false)} />}</Suspense>
     </li>
   )
-}
-
-/** Where the next step is, and its name. Cleanups have a dialog instead of a page, because their job may be deleted. */
-function step({ kind, job_id: job, job_name: name = '', node }: Issue) {
-  switch (kind) {
-    case 'job_failed':
-      return [`/jobs/${job}#problems`, 'viewError'] as const
-    case 'job_late':
-      return [savedPath(name), 'viewJob'] as const
-    case 'node_offline':
-      return [`/nodes/${node}`, 'viewNode'] as const
-    case 'job_stalled':
-    case 'high_lag':
-      return [`/jobs/${job}#graph`, 'viewGraph'] as const
-    case 'checkpoints_failing':
-      return [`/jobs/${job}?section=checkpoints#graph`, 'viewCheckpoints'] as const
-    case 'period_missing':
-      return [`${savedPath(name)}#runs`, 'viewJob'] as const
-    case 'out_of_sync':
-    case 'rows_missing':
-      return [`/jobs/${job}#report`, 'viewJob'] as const
-    case 'rows_rejected':
-      return [`/jobs/${job}#problems`, 'viewRejected'] as const
-    case 'schema_changed':
-      return [`/jobs/${job}/schema`, 'reviewSchema'] as const
-    case 'job_waiting':
-      return [`/jobs/${job}`, 'viewJob'] as const
-    case 'key_mismatch':
-      return node ? ([`/nodes/${node}`, 'viewNode'] as const) : (['/connections', 'viewConnections'] as const)
-    case 'cleanup_pending':
-      return [undefined, 'viewCleanups'] as const
-    default:
-      return ['/nodes', 'viewNodes'] as const
-  }
 }
 
 function sentence(issue: Issue, now: number, t: ReturnType<typeof useText>, format: Formats): string {

@@ -27,7 +27,17 @@ export function Component() {
   return (
     <Page title={t('title')}>
       <Suspense fallback={<Bones />}>
-        {data ? data.any_jobs ? <Summary of={data} /> : <FirstJob nodes={data.nodes} /> : error ? <Failure title={t('failedToLoad')} error={error} retry={() => void refetch()} /> : <Bones />}
+        {data ? (
+          data.any_jobs ? (
+            <Summary of={data} />
+          ) : (
+            <FirstJob nodes={data.nodes} />
+          )
+        ) : error ? (
+          <Failure title={t('failedToLoad')} error={error} retry={() => void refetch()} />
+        ) : (
+          <Bones />
+        )}
       </Suspense>
     </Page>
   )
@@ -52,7 +62,7 @@ function Summary({ of }: { of: Overview }) {
       <Issues issues={of.issues} more={of.more_issues ?? []} all={of.issue_count} nodes={of.nodes} now={of.at_ms} />
       <div className="cols">
         <div className="stack">
-          {of.freshness && <Freshness jobs={of.freshness} />}
+          {!!of.freshness?.length && <Freshness jobs={of.freshness} />}
           {of.busiest.length > 0 && <Busiest jobs={of.busiest} />}
           <Throughput read={of.source_rows_per_s} written={of.sink_rows_per_s} />
         </div>

@@ -66,6 +66,11 @@ export default {
   viewJob: 'View job',
   viewCheckpoints: 'View checkpoints',
 
+  runningAgain_one: '{{count}} job is running again.',
+  runningAgain_other: '{{count}} jobs are running again.',
+  further: 'Also:',
+  furtherOf: '{{issue}} ({{count}})',
+
   throughput: 'Throughput',
   range: 'Time range',
   hour: '1 h',
@@ -128,8 +133,6 @@ export default {
   fewerIssues: 'Show fewer',
   job_stalled: 'Stalled',
   stalledFor: 'Rows are waiting, and none was written for {{time}}. Check the target for locks and outages.',
-  sameCause_one: '{{count}} more job has the same cause: {{jobs}}',
-  sameCause_other: '{{count}} more jobs have the same cause: {{jobs}}',
   rejectedFor_one: '{{count}} rejected row for {{target}} is open. View it for the cause and the fix.',
   rejectedFor_other: '{{count}} rejected rows for {{target}} are open, counted over all runs. View them for the causes and the fixes.',
   reviewSchema: 'Review change',

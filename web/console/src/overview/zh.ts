@@ -58,6 +58,10 @@ export default {
   viewJob: '查看作业',
   viewCheckpoints: '查看检查点',
 
+  runningAgain_other: '{{count}} 个作业正在重新运行。',
+  further: '其他问题：',
+  furtherOf: '{{issue}}（{{count}}）',
+
   throughput: '吞吐量',
   range: '时间范围',
   hour: '1 小时',
@@ -116,7 +120,6 @@ export default {
   fewerIssues: '收起',
   job_stalled: '停滞',
   stalledFor: '有数据待写入，但已有 {{time}} 未写入任何数据。请检查目标端是否有锁或服务中断。',
-  sameCause_other: '另有 {{count}} 个作业因相同原因失败：{{jobs}}',
   rejectedFor_other: '历次运行共有 {{count}} 条发往 {{target}} 的脏数据待处理，请查看原因和处理方法。',
   reviewSchema: '确认变更',
   cleanupsOf: '{{job}} 的待清理项',
