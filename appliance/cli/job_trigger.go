@@ -115,7 +115,7 @@ func actOnSaved(ctx context.Context, t *terminal, p clusterTarget, a savedjob.Ac
 
 func printSaved(t *terminal, all []savedjob.Job, output string) error {
 	row := func(j savedjob.Job) []any {
-		return []any{j.Name, j.Version, triggerText(j), timeText(j.NextMS), j.JobID, cmp.Or(j.Problem, j.Status)}
+		return []any{j.Name, j.Version, triggerText(j), timeText(j.NextMS), j.JobID, cmp.Or(j.Problem, j.Status), healthText(j.Health)}
 	}
-	return printWithGroups(t, output, all, "JOB\tVERSION\tTRIGGER\tNEXT START\tLAST JOB ID\tSTATUS", row, savedjob.Job.GroupName)
+	return printWithGroups(t, output, all, "JOB\tVERSION\tTRIGGER\tNEXT START\tLAST JOB ID\tSTATUS\tHEALTH", row, savedjob.Job.GroupName)
 }

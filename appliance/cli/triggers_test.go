@@ -56,7 +56,7 @@ func TestAJobRunsAfterAnotherWithItsDate(t *testing.T) {
 		return h.query(history, recorded) == "1" && h.query(history, settings) == `load["nightly"]3600000`
 	})
 
-	h.says(0, `STATUS\nload [^\n]*\n$`, "job", "saved", "--label", "raw")
+	h.says(0, `STATUS +HEALTH\nload [^\n]*\n$`, "job", "saved", "--label", "raw")
 	h.says(0, `skipped load: .*no trigger to pause`, "job", "pause", "--label", "nightly")
 	h.says(0, `after load \(paused\)`, "job", "saved")
 	h.says(0, "report ran after load and has become manual", "job", "remove", "load")

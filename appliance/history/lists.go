@@ -90,6 +90,7 @@ func readLists(ctx context.Context, jobs *state.Jobs, versions []state.JobVersio
 			return []any{j.Name, j.Trigger, j.Schedule, j.Timezone, j.Paused, j.Version, j.SavedBy, j.SavedMS, j.NextMS, j.JobID, j.Skipped, j.Problem}
 		}),
 		views.SavedSettings: rowsOf(all, settingsRow),
+		views.SavedHealth:   rowsOf(all, healthRow),
 		views.JobVersions:   rowsOf(versions, func(v state.JobVersion) []any { return []any{v.Name, v.Version, v.SavedBy, v.SavedMS} }),
 		views.Cleanups: rowsOf(cleanups, func(c state.Cleanup) []any {
 			return []any{c.ID, c.Job, string(c.Kind), c.Name, string(c.Status), c.Problem, c.Statement, c.Attempts, c.CreatedMS, c.NextMS}

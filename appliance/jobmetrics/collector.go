@@ -15,6 +15,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/manage/condition"
 	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/schedule"
 	"seikan/engine/runtime/master"
 	"seikan/web/rest"
 )
@@ -27,9 +28,8 @@ type Sources struct {
 	Saved   *savedjob.Service
 	History *sql.DB // nil: it cannot be opened
 	Epoch   int64
-	Rates   map[string]master.JobRate    // by job ID
-	Waiting map[string]master.Wait       // by job ID
-	Tables  map[string]state.TableCounts // by job ID
+	Rates   map[string]master.JobRate // by job ID
+	Waiting map[string]master.Wait    // by job ID
 	// Background runs a function without waiting for it, until the node stops.
 	Background func(func(context.Context))
 }
@@ -55,7 +55,7 @@ func (c *Collector) Collect(ctx context.Context, from Sources, now time.Time) (o
 	if from.History != nil {
 		err = errors.Join(addHistory(ctx, from.History, jobs), c.rows.count(ctx, from, jobs, now))
 	}
-	err = errors.Join(err, addRuns(ctx, from, jobs), addConditions(ctx, store, jobs, now), addUnsynced(ctx, store, jobs))
+	err = errors.Join(err, addRuns(ctx, from, jobs), addConditions(ctx, store, jobs, now), addHealth(ctx, store, jobs, now))
 	c.slots.add(from, jobs, now)
 	for _, j := range jobs {
 		out.Jobs = append(out.Jobs, j.describe(now))
@@ -80,7 +80,6 @@ func addRuns(ctx context.Context, from Sources, jobs map[string]*job) error {
 			j.rate = &rate
 		}
 		j.retrying = from.Waiting[id].Kind == master.Retrying
-		j.unsynced = from.Tables[id][state.TableOutOfSync]+from.Tables[id][state.TableFailed] > 0
 	}
 	return err
 }
@@ -88,11 +87,10 @@ func addRuns(ctx context.Context, from Sources, jobs map[string]*job) error {
 func addConditions(ctx context.Context, store *state.Jobs, jobs map[string]*job, now time.Time) error {
 	rejected, rejectedErr := store.KeptRejected(ctx)
 	cleanups, cleanupsErr := store.Cleanups(ctx)
-	unsynced, unsyncedErr := store.UnsyncedBatches(ctx)
-	facts := condition.Facts{NowMS: now.UnixMilli(), Rejected: rejected, Cleanups: cleanups, Unsynced: unsynced}
+	facts := condition.Facts{NowMS: now.UnixMilli(), Rejected: rejected, Cleanups: cleanups}
 	for name, j := range jobs {
 		facts.AddMissing(j.saved, j.newest)
-		run := condition.Run{Job: name, Failed: j.failed()}
+		run := condition.Run{Job: name}
 		if j.rate != nil {
 			run.StalledMS = j.rate.StalledMS
 		}
@@ -102,23 +100,16 @@ func addConditions(ctx context.Context, store *state.Jobs, jobs map[string]*job,
 	for name, j := range jobs {
 		j.found = found[name]
 	}
-	return errors.Join(rejectedErr, cleanupsErr, unsyncedErr)
+	return errors.Join(rejectedErr, cleanupsErr)
 }
 
-// addUnsynced marks the jobs whose last comparison has found a difference, or whose schema changes wait for approval.
-func addUnsynced(ctx context.Context, store *state.Jobs, jobs map[string]*job) error {
-	mark := func(name string) {
-		if j := jobs[name]; j != nil {
-			j.unsynced = true
-		}
+func addHealth(ctx context.Context, store *state.Jobs, jobs map[string]*job, now time.Time) error {
+	outcomes, err := store.Outcomes(ctx)
+	if err != nil {
+		return err
 	}
-	differences, differencesErr := store.Differences(ctx)
-	for _, d := range differences {
-		mark(d.Job)
+	for name, j := range jobs {
+		j.health = new(condition.HealthOf(j.saved, outcomes[name], schedule.Facts{Now: now, Running: j.running()}))
 	}
-	waiting, waitingErr := store.WaitingSchemaChanges(ctx)
-	for _, w := range waiting {
-		mark(w.JobName)
-	}
-	return errors.Join(differencesErr, waitingErr)
+	return nil
 }

@@ -25,8 +25,8 @@ type job struct {
 	rate        *master.JobRate
 	slotBytes   *int64
 	found       condition.Set
-
-	retrying, unsynced bool
+	health      *condition.Health // nil: it cannot be read
+	retrying    bool
 }
 
 func (j *job) running() bool { return j.newest.ID != "" && !j.newest.Status.Ended() }
@@ -38,7 +38,7 @@ func (j *job) interrupted() bool {
 	return j.streaming() && !j.running() && j.newest.Status != state.Finished
 }
 
-// failed lasts through the next batch run, so that a job that keeps failing has one alert.
+// failed is the condition of that name, which a cancel or a resumed stream ends. The shipped rules use the health instead.
 func (j *job) failed() bool {
 	if j.running() && j.streaming() {
 		return false
@@ -76,6 +76,7 @@ func (j *job) describe(now time.Time) rest.SavedJobFacts {
 		Overdue:     j.overdue(now),
 		LogBytes:    j.slotBytes,
 		Conditions:  j.conditions(),
+		Health:      j.health,
 	}
 	if j.interrupted() {
 		out.Lag = new(max(0, now.Sub(j.newest.Finished)))
@@ -129,11 +130,11 @@ func (j *job) conditions() (out []string) {
 			out = append(out, name)
 		}
 	}
-	add(alert.Failed, j.found.Has(condition.Failed))
+	add(alert.Failed, j.failed())
 	add(alert.Stalled, j.found.Has(condition.Stalled) || j.retrying)
 	add(alert.RejectedRows, j.found.Has(condition.RejectedRows))
 	add(alert.Cleanup, j.found.Has(condition.CleanupPending))
-	add(alert.OutOfSync, j.unsynced || j.found.Has(condition.OutOfSync))
+	add(alert.OutOfSync, j.health != nil && j.health.OutOfSync)
 	add(alert.MissedStart, j.saved.Problem != "" || j.saved.Skipped > 0 || j.found.Has(condition.PeriodMissing))
 	add(missingPeriod, j.found.Has(condition.PeriodMissing))
 	return out

@@ -121,7 +121,7 @@ func (b restBackend) Facts(ctx context.Context) rest.Facts {
 func (b restBackend) savedFacts(ctx context.Context, f rest.Facts) rest.SavedFacts {
 	waiting, _ := b.s.Master.Waiting() // nil until this node has taken over
 	from := jobmetrics.Sources{Saved: b.s.services.Saved, History: b.s.history, Epoch: f.Epoch, Rates: f.Rates, Waiting: waiting,
-		Tables: f.Tables, Background: b.s.untilStop}
+		Background: b.s.untilStop}
 	saved, err := b.s.figures.saved.Collect(ctx, from, time.Now())
 	if err != nil {
 		b.s.Log.Debug("the metrics of saved jobs are incomplete", "error", err)

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"slices"
+	"time"
 
 	"seikan/appliance/api"
 	"seikan/appliance/cluster"
@@ -47,7 +48,7 @@ func (s *Server) jobMethods() []method {
 			return s.jobs.CountTables(ctx)
 		}),
 		serve(api.MethodJobsFailing, rowsWithheld, func(ctx context.Context, _ api.Empty) ([]state.FailingJob, error) {
-			return s.jobs.Failing(ctx)
+			return savedjob.Failing(ctx, s.jobs, time.Now())
 		}),
 		serve(api.MethodJobProgress, rowsWithheld, s.jobAPI.Progress),
 		serve(api.MethodJobPipelines, rowsWithheld, func(ctx context.Context, q api.JobRequest) ([]state.Pipeline, error) {

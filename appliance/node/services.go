@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"seikan/appliance/cluster"
 	"seikan/appliance/history"
 	"seikan/db/state"
+	"seikan/db/views"
 	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/outage"
 	"seikan/engine/jobfile/job"
@@ -141,10 +143,22 @@ func (l *leader) expireRowData(ctx context.Context) {
 
 // monitorAlerts applies the alert rules while this node is master.
 func (l *leader) monitorAlerts(ctx context.Context) {
+	l.restoreOutcomes(ctx)
 	service := *l.services.Alerts
 	service.Jobs = l.Master.Jobs // a deposed master then reads no more messages
 	countedAt := l.services.Rejected.CountedAt
 	(&alert.Monitor{Service: &service, Master: l.Master, Log: l.Log, CountedAt: countedAt, Members: l.lostMembers}).Run(ctx)
+}
+
+// restoreOutcomes completes the health of saved jobs from the history, before alerts rest on it. The next master tries again.
+func (l *leader) restoreOutcomes(ctx context.Context) {
+	past, err := views.Open(filepath.Join(l.Config.StateDir, views.File))
+	if err == nil {
+		err = errors.Join(history.RestoreOutcomes(ctx, past, l.Master.Jobs), past.Close())
+	}
+	if err != nil {
+		l.Log.Debug("the health of saved jobs lacks the runs that an earlier release has let expire", "error", err)
+	}
 }
 
 // lostMembers returns whether each member is lost, by address. A node that was stopped on request is not.

@@ -255,17 +255,17 @@ func (j *Jobs) Cause(ctx context.Context, jobID string, runNo int64, message str
 	return line, err
 }
 
-// FailingJob is a job whose last run has failed.
+// FailingJob is a saved job that is failing, or another job whose last run has failed.
 type FailingJob struct {
 	Name  string `json:"name"`
 	JobID string `json:"job_id"`
 	Cause string `json:"cause"`
 }
 
-// Failing returns up to 20 jobs whose last run has failed: saved ones that are not paused, and others within the last day.
-func (j *Jobs) Failing(ctx context.Context) ([]FailingJob, error) {
+// FailedUnsaved returns up to 20 jobs that are not saved, and whose last run has failed within the last day.
+func (j *Jobs) FailedUnsaved(ctx context.Context) ([]FailingJob, error) {
 	jobs, err := list(ctx, j, scanJob, "SELECT "+jobHeadColumns+` FROM job WHERE status = 'FAILED'
-		AND COALESCE((SELECT NOT paused FROM schedule s WHERE s.name = job.name), finish_ms > ?)
+		AND finish_ms > ? AND NOT EXISTS (SELECT 1 FROM schedule s WHERE s.name = job.name OR s.job_id = job.id)
 		AND NOT EXISTS (SELECT 1 FROM job n WHERE n.name = job.name AND n.submit_ms > job.submit_ms) ORDER BY finish_ms DESC LIMIT 20`, ms(j.now().AddDate(0, 0, -1)))
 	out := make([]FailingJob, len(jobs))
 	for i, job := range jobs {

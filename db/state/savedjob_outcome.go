@@ -29,11 +29,11 @@ type Outcome struct {
 }
 
 // checkpointed is when all pipelines of a job had last completed a checkpoint, or 0. A savepoint belongs to a pause, and a pipeline
-// that has read all of its data takes no more checkpoints.
+// that has read all of its data takes no more checkpoints. Neither does pipeline 0, which prepares the tables.
 const checkpointed = `(SELECT min(iif(c.kind = 'completed-point', NULL, coalesce(c.complete_ms, 0))) FROM pipeline p
 	LEFT JOIN checkpoint c ON c.job_id = p.job_id AND c.pipeline_id = p.id AND c.id = (SELECT id FROM checkpoint
 		WHERE job_id = p.job_id AND pipeline_id = p.id AND +status = 'COMPLETED' AND kind <> 'savepoint' ORDER BY id DESC LIMIT 1)
-	WHERE p.job_id = job.id AND p.run_no = job.run_no)`
+	WHERE p.job_id = job.id AND p.id > 0 AND p.run_no = job.run_no)`
 
 // outcomeQuery defines outcome, with the columns of job_outcome, for the saved jobs s that meet $which. It joins what was kept with
 // the runs of each name and with the newest start, whose name may be another one. A run may be seen in all three. It takes the same
@@ -168,4 +168,20 @@ func (j *Jobs) forgetOutcomes(ctx context.Context, names ...string) ([]db.Statem
 		db.S(`DELETE FROM job_outcome WHERE name NOT IN (SELECT name FROM schedule)
 			AND NOT EXISTS (SELECT 1 FROM job_run r WHERE r.name = job_outcome.name)`),
 	}, err
+}
+
+// WithoutKeptOutcome returns the names of the saved jobs that have started, but whose outcome rests only on the runs in the state.
+func (j *Jobs) WithoutKeptOutcome(ctx context.Context) ([]string, error) {
+	return list(ctx, j, (*row).text, "SELECT name FROM schedule WHERE job_id <> '' AND name NOT IN (SELECT name FROM job_outcome)")
+}
+
+// AdoptOutcomes stores the times and the JobID of outcomes for jobs that are still WithoutKeptOutcome. The Unix epoch means none.
+func (j *Jobs) AdoptOutcomes(ctx context.Context, byName map[string]Outcome) error {
+	return j.do(ctx, "record the outcomes of expired runs", func() (out []db.Statement, _ error) {
+		for name, o := range byName {
+			out = append(out, db.S("INSERT OR IGNORE INTO job_outcome VALUES (?, 0, ?, ?, ?, ?, 0, '')",
+				name, o.Success.UnixMilli(), o.FailingSince.UnixMilli(), o.Failed.UnixMilli(), o.JobID))
+		}
+		return out, nil
+	})
 }

@@ -103,7 +103,7 @@ func TestACheckpointOfEveryPipelineEndsAFailure(t *testing.T) {
 	attempt := int64(0)
 	begin := func() {
 		c.start(stream)
-		for _, pipeline := range []int64{1, 2} {
+		for _, pipeline := range []int64{0, 1, 2} {
 			attempt = must[Pipeline](t)(c.j.PlaceAttempt(ctx, "1", pipeline, 0, "{}", 0)).Attempt
 		}
 		stream.RestoredFrom = "latest"

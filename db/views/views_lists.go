@@ -7,13 +7,14 @@ import (
 	"strings"
 )
 
-// List is a table that is a copy of a list in the state. Its rows have the columns in tables_v3.sql, tables_report.sql or settingTables.
+// List is a table that is a copy of a list in the state. Its rows have the columns in tables_v3.sql, tables_report.sql, settingTables or healthTable.
 type List string
 
 // The lists.
 const (
 	SavedJobs     List = "saved_job"
 	SavedSettings List = "saved_setting"
+	SavedHealth   List = "saved_health"
 	JobVersions   List = "saved_version"
 	Cleanups      List = "cleanup"
 	Connections   List = "saved_connection"
@@ -57,7 +58,7 @@ func (w *Writer) addRows(ctx context.Context, table List, rows [][]any) error {
 	return nil
 }
 
-var savedJobColumns = [][]column{
+var savedJobColumns = append([][]column{
 	text("job_key", "s.name", "name of the job, as in jobs"),
 	text("trigger_type", "s.trigger_type", "manual, schedule, continuous or after"),
 	text("schedule", "s.times", "cron expression; empty for other triggers"),
@@ -79,7 +80,7 @@ var savedJobColumns = [][]column{
 	text("backfill_status", "x.backfill", "running, stopped, canceled or finished; empty if the job has had no backfill"),
 	count("backfill_runs", "x.backfill_runs", "runs of the newest backfill"),
 	count("backfill_finished_runs", "x.backfill_finished", "how many of them have finished"),
-}
+}, healthColumns...)
 
 // settingTables do not raise the version of the file, for the reason that tables_report.sql gives.
 const settingTables = `
@@ -96,7 +97,7 @@ CREATE TABLE IF NOT EXISTS saved_setting (
   backfill_finished INTEGER NOT NULL
 ) STRICT;`
 
-const savedJobTables = "saved_job s LEFT JOIN saved_setting x ON x.name = s.name"
+const savedJobTables = "saved_job s LEFT JOIN saved_setting x ON x.name = s.name LEFT JOIN saved_health h ON h.name = s.name"
 
 var listViews = []view{
 	{"saved_jobs", "Saved jobs with their triggers.", savedJobColumns, savedJobTables},

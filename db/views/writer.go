@@ -146,7 +146,7 @@ func (w *Writer) migrate(engine string) error {
 		if have > len(steps) {
 			return fmt.Errorf("%w: its tables have version %d, this program knows %d", errNewer, have, len(steps))
 		}
-		if _, err := w.conn.ExecContext(ctx, withheldTables+reportTables+startTables+settingTables); err != nil {
+		if _, err := w.conn.ExecContext(ctx, withheldTables+reportTables+startTables+settingTables+healthTable); err != nil {
 			return err
 		}
 		if have == len(steps) {

@@ -6,6 +6,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/manage/alert"
+	"seikan/engine/manage/condition"
 	"seikan/engine/manage/savedjob"
 )
 
@@ -16,12 +17,17 @@ func TestFailedAndLateJobsLeadTheOverview(t *testing.T) {
 	}
 	jobs := summarize(summaryFacts{
 		saved: []savedjob.Job{
-			{Name: "caught up", Skipped: 1}, {Name: "old"}, {Name: "paused", Paused: true, Problem: "refused"},
-			{Name: "slow", Skipped: 2}, {Name: "refused", Problem: "refused"}, {Name: "overdue"}, {Name: "wrong"},
+			{Name: "caught up", Skipped: 1, Health: condition.Health{LastSuccessMS: 9}},
+			{Name: "old", Health: condition.Health{LastSuccessMS: 1}},
+			{Name: "paused", Paused: true, Problem: "refused"},
+			{Name: "slow", Skipped: 2, Health: condition.Health{Late: true}},
+			{Name: "refused", Problem: "refused", Health: condition.Health{Late: true}},
+			{Name: "overdue"},
+			{Name: "wrong", Health: condition.Health{Failing: true}},
 		},
 		runs: []listed{
 			run("caught up", JobFinished, ptr(int64(9))), run("old", JobFinished, ptr(int64(1))),
-			run("slow", JobRunning, nil), run("wrong", JobFailed, ptr(int64(5))), run("unsaved", JobRunning, nil),
+			run("slow", JobRunning, nil), run("wrong", JobRunning, nil), run("unsaved", JobRunning, nil),
 		},
 	})
 	rows, late := freshnessOf(jobs, []state.Alert{{Kind: alert.NoSuccess, Subject: "overdue"}, {Kind: alert.NoSuccess, Subject: "wrong"}})

@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/db"
 	"seikan/db/state"
+	"seikan/engine/manage/savedjob"
 )
 
 // ListLineage lists the tables that jobs read and write.
@@ -42,6 +44,8 @@ type LineageJob struct {
 	Name   string   `json:"job_name"`
 	State  JobState `json:"state"`
 	Paused bool     `json:"paused,omitempty"` // as for a job
+	// Failing is as in the health of a saved job. Another job is failing if its last run has failed.
+	Failing bool `json:"failing,omitempty"`
 	// Table is on the job's other side, as are System, Plugin and Connection.
 	Table       string `json:"table"`
 	System      string `json:"system"`
@@ -57,9 +61,9 @@ func (j LineageJob) towards(t LineageTable) LineageJob {
 	return j
 }
 
-// place puts the tables whose writer has failed first, and those that are only read last.
+// place puts the tables whose writer is failing first, and those that are only read last.
 func (t LineageTable) place() rowCursor {
-	failed := slices.ContainsFunc(t.Writers, func(j LineageJob) bool { return j.State == JobFailed && !j.Paused })
+	failed := slices.ContainsFunc(t.Writers, func(j LineageJob) bool { return j.Failing })
 	rank := slices.Index([]bool{failed, t.in("written"), true}, true)
 	return rowCursor{Sort: "name", N: float64(rank), Text: t.Name, ID: t.System}
 }
@@ -110,8 +114,31 @@ func (a *API) lineage(c *Call) error {
 	return c.answer(out)
 }
 
+// failingAmong returns a function that computes LineageJob.Failing.
+func failingAmong(saved []savedjob.Job) func(LineageJob) bool {
+	byName := map[string]*savedjob.Job{}
+	byID := map[string]*savedjob.Job{}
+	for i, s := range saved {
+		byName[s.Name] = &saved[i]
+		if s.JobID != "" {
+			byID[s.JobID] = &saved[i]
+		}
+	}
+	return func(j LineageJob) bool {
+		if s := cmp.Or(byID[j.JobID], byName[j.Name]); s != nil {
+			return s.Health.Failing
+		}
+		return j.State == JobFailed && !j.Paused
+	}
+}
+
 // readLineage returns the tables of each job's last planned run, or else of its saved version.
 func (a *API) readLineage(ctx context.Context) ([]LineageTable, error) {
+	saved, err := savedjob.List(db.Stale(ctx), a.b.Jobs(), a.now())
+	if err != nil {
+		return nil, err
+	}
+	isFailing := failingAmong(saved)
 	all, index := []LineageTable{}, map[[2]string]int{}
 	find := func(t LineageTable) *LineageTable {
 		key := [2]string{t.System, t.Name}
@@ -124,7 +151,7 @@ func (a *API) readLineage(ctx context.Context) ([]LineageTable, error) {
 		found.LastWriteMS = max(found.LastWriteMS, t.LastWriteMS)
 		return found
 	}
-	err := a.query(ctx, func(r *sql.Rows) error {
+	err = a.query(ctx, func(r *sql.Rows) error {
 		var source, target LineageTable
 		var job LineageJob
 		var runID, status string
@@ -134,6 +161,7 @@ func (a *API) readLineage(ctx context.Context) ([]LineageTable, error) {
 			job.Paused, err = a.wasPaused(ctx, runID, state.Status(status))
 		}
 		job.State = stateOf(state.Status(status))
+		job.Failing = isFailing(job)
 		job.LastWriteMS = target.LastWriteMS
 		read := find(source)
 		read.Readers = append(read.Readers, job.towards(target))

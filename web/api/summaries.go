@@ -8,6 +8,7 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
 )
@@ -28,6 +29,8 @@ type JobSummary struct {
 	SchemaJobID   string `json:"schema_job_id,omitempty"`
 	// OutOfSyncJobID is the last delivery of a saved batch job, if that has reported a table as out of sync.
 	OutOfSyncJobID string `json:"out_of_sync_job_id,omitempty"`
+	// ErrorSummary is the cause in the health of a saved job that has failed since its last success, in plain words.
+	ErrorSummary string `json:"error_summary,omitempty"`
 
 	text string // see searchText
 }
@@ -101,6 +104,9 @@ func summarize(f summaryFacts) (out []*JobSummary) {
 	for i := range f.saved {
 		j := &f.saved[i]
 		s := &JobSummary{Name: j.Name, JobSystems: f.systems[savedVersionOf(j)], Saved: j, Runs: []RunMark{}, text: strings.ToLower(j.Name)}
+		if j.Health.FailingSinceMS != 0 {
+			s.ErrorSummary = cause.Code(j.Health.Cause.Code).Summary()
+		}
 		out = append(out, s)
 		byName[j.Name] = s
 		byID[j.JobID] = s
@@ -157,7 +163,7 @@ func (s *JobSummary) addRun(r *listed) {
 func (s *JobSummary) in(group string) bool {
 	switch group {
 	case "attention":
-		return s.failed() || s.hindered() || s.awaitsDecision()
+		return s.failed() || s.offPlan() || s.hindered() || s.awaitsDecision()
 	case "running":
 		return s.Last != nil && s.Last.FinishedMS == nil
 	case "paused":
@@ -168,10 +174,17 @@ func (s *JobSummary) in(group string) bool {
 	return true
 }
 
-// failed reports whether the last start or run of a job that is not paused has failed.
+// failed reports whether a saved job is failing, or the last run of another job has failed.
 func (s *JobSummary) failed() bool {
-	startFailed := s.Saved != nil && s.Saved.Problem != ""
-	return !s.in("paused") && (startFailed || (s.Last != nil && s.Last.hasFailed()))
+	if s.Saved != nil {
+		return s.Saved.Health.Failing
+	}
+	return s.Last != nil && s.Last.hasFailed()
+}
+
+// offPlan reports whether a saved job that is not paused is late, or runs its previous version in place of one that has failed.
+func (s *JobSummary) offPlan() bool {
+	return s.Saved != nil && !s.Saved.Paused && (s.Saved.Health.Late || s.Saved.Problem != "")
 }
 
 // hindered reports whether the run of a job that is not paused waits, falls behind or misses tables.
@@ -187,14 +200,14 @@ func (s *JobSummary) hindered() bool {
 // awaitsDecision reports whether rows, periods, tables or schema changes wait for a user. A pause does not end that.
 func (s *JobSummary) awaitsDecision() bool {
 	lacksPeriod := s.Saved != nil && s.Saved.MissingSinceMS != 0
-	return s.OpenRejectedRows > 0 || s.SchemaChanges > 0 || lacksPeriod || s.OutOfSyncJobID != ""
+	isOutOfSync := s.Saved != nil && s.Saved.Health.OutOfSync
+	return s.OpenRejectedRows > 0 || s.SchemaChanges > 0 || lacksPeriod || isOutOfSync
 }
 
 // rank is the job's place in the list: problems first, the worst at the top.
 func (s *JobSummary) rank() int {
 	idle := s.Saved != nil && !s.Saved.Paused
-	runFailed := s.failed() && s.Last != nil && s.Last.hasFailed() // worse than a start that was skipped or refused
-	return slices.Index([]bool{runFailed, s.failed(), s.hindered(), s.awaitsDecision(), s.in("running"), idle, s.in("paused"), true}, true)
+	return slices.Index([]bool{s.failed(), s.offPlan(), s.hindered(), s.awaitsDecision(), s.in("running"), idle, s.in("paused"), true}, true)
 }
 
 func (s *JobSummary) place() rowCursor {

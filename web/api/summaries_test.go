@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"seikan/db/state"
+	"seikan/engine/manage/condition"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/plan"
 )
@@ -16,7 +17,8 @@ func TestOpenProblemsOutlastRunsAndPauses(t *testing.T) {
 		return listed{Job: Job{JobID: id, JobName: name, State: s, FinishedMS: ptr(int64(1))}}
 	}
 	all := summarize(summaryFacts{
-		saved: []savedjob.Job{{Name: "clean"}, {Name: "paused", Paused: true}, {Name: "schema"}, {Name: "wrong"},
+		saved: []savedjob.Job{{Name: "clean"}, {Name: "paused", Paused: true}, {Name: "schema"},
+			{Name: "wrong", Health: condition.Health{Failing: true}},
 			{Name: "follower", Problem: "the start is skipped"}},
 		runs: []listed{
 			run("5", "wrong", JobFailed), run("4", "schema", JobFinished), run("3", "clean", JobFinished),

@@ -6,6 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"seikan/db/state"
+	jobcondition "seikan/engine/manage/condition"
 )
 
 // SavedFacts describe the saved jobs of a cluster.
@@ -26,6 +27,7 @@ type SavedJobFacts struct {
 	LogBytes      *int64
 	LogRatio      *float64
 	Conditions    []string // that hold
+	Health        *jobcondition.Health
 }
 
 func oneIf(holds bool) float64 {
@@ -71,5 +73,17 @@ func (e emitter) savedJob(j SavedJobFacts) {
 	}
 	for _, c := range j.Conditions {
 		e.gauge("seikan_saved_job_condition", "1 for each thing that is wrong with the job", 1, "name", j.Name, "condition", c)
+	}
+	if j.Health != nil {
+		e.savedJobHealth(j.Name, *j.Health)
+	}
+}
+
+func (e emitter) savedJobHealth(name string, h jobcondition.Health) {
+	e.gauge("seikan_saved_job_failing", "1 from a failed run until the next success, unless the job is paused", oneIf(h.Failing), "name", name)
+	e.gauge("seikan_saved_job_late", "1 if a start was refused, is overdue, or was skipped for the active run", oneIf(h.Late), "name", name)
+	if h.FailingSinceMS != 0 {
+		e.gauge("seikan_saved_job_failing_since_timestamp_seconds", "When the first run since the last success failed, with the newest cause",
+			float64(h.FailingSinceMS/1000), "name", name, "cause", h.Cause.Code, "connection", h.Cause.Connection)
 	}
 }

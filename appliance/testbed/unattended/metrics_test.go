@@ -52,4 +52,5 @@ func TestSeriesOutlastTheExpiryOfRunsAndARestart(t *testing.T) {
 	waitSample(t, n, regexp.QuoteMeta(success))
 	waitSample(t, n, `seikan_saved_job_status.*"FAILED"} 1`)
 	waitSample(t, n, `seikan_saved_job_condition.*"failed".* 1`)
+	waitSample(t, n, `seikan_saved_job_failing\{.* 1`)
 }

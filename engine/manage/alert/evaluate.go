@@ -48,8 +48,6 @@ func because(cause *advice.Message) verdict {
 func moot(why string) verdict { return verdict{clear: true, moot: why} }
 
 const (
-	// lateStart is the delay from which a scheduled start counts as missed.
-	lateStart = 5 * time.Minute
 	// lostAfter is how long a node may be offline, as during a restart.
 	lostAfter = 15 * time.Second
 	// forgottenAfter is when the alert of a job ends that is not saved and has not run again.
@@ -132,7 +130,11 @@ func (e *evaluation) checkJobs() {
 		if e.rule.Kind == RejectedRows && !j.Removed {
 			v = checkRejectedRows(e.rule, j, e.found[name], e.open[name], e.facts)
 		}
-		e.apply(v, name, j.Run.ID, j.Written+j.Rejected)
+		jobID := j.Run.ID
+		if e.rule.Kind == Failed {
+			jobID = cmp.Or(j.Health.FailedJobID, jobID)
+		}
+		e.apply(v, name, jobID, j.Written+j.Rejected)
 	}
 }
 
@@ -165,7 +167,7 @@ func (e *evaluation) apply(v verdict, subject, jobID string, progress int64) {
 // checkEndedRun applies a rule to a run that has just ended.
 func checkEndedRun(r state.AlertRule, e EndedRun) verdict {
 	switch {
-	case r.Kind == Failed && e.conditions().Has(condition.Failed):
+	case r.Kind == Failed && e.Status == state.Failed:
 		return because(cmp.Or(e.Cause, advice.New("unknown")))
 	case r.Kind == RejectedRows && e.Rejected > r.Threshold && e.Status == state.Finished:
 		return holds("%d not written to the target", advice.Plain(e.Rejected))
@@ -190,6 +192,8 @@ func checkJob(r state.AlertRule, j *JobFacts, found condition.Set, open state.Al
 		return moot("the job was removed")
 	case j.Saved.Paused:
 		return moot("the job is paused")
+	case r.Kind == Failed && j.Saved.Name != "":
+		return checkFailed(j)
 	case r.Kind == OutOfSync && j.SchemaChanges > 0:
 		v := holds("tables with schema changes that wait for approval: %d", j.SchemaChanges)
 		v.awaits = state.AwaitsDecision
@@ -220,6 +224,14 @@ func checkJob(r state.AlertRule, j *JobFacts, found condition.Set, open state.Al
 		return moot("the job has not run for a week")
 	}
 	return verdict{}
+}
+
+// checkFailed applies a rule of kind Failed to a saved job. Its ended runs count as well, so that a quick success hides no failure.
+func checkFailed(j *JobFacts) verdict {
+	if j.Health.Failing {
+		return because(cmp.Or(j.Failure, advice.New("unknown")))
+	}
+	return verdict{clear: j.Health.LastSuccessMS != 0}
 }
 
 func reportedOutOfSync(jobID string) verdict {
@@ -259,7 +271,7 @@ func checkMissedStart(j *JobFacts) verdict {
 	case j.Run.ID == "" || j.Run.ID != j.Saved.JobID:
 		return verdict{}
 	case j.Saved.Missed == state.CatchUp: // a late start is the repair
-	case j.Saved.Times != "" && !j.Saved.Started.IsZero() && j.Run.RestoredFrom == "" && late > lateStart:
+	case j.Saved.Times != "" && !j.Saved.Started.IsZero() && j.Run.RestoredFrom == "" && late > condition.LateStart:
 		return holds("it started %s late", advice.Plain(late.Round(time.Second)))
 	}
 	return verdict{clear: true}

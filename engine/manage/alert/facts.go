@@ -22,7 +22,7 @@ type Facts struct {
 	CountedAt time.Time // Kept includes the rows that were rejected until then
 }
 
-// conditions returns what is wrong at present. Failures are found in Ended instead, so that a later run hides none of them.
+// conditions returns what is wrong at present, except for failures: see checkFailed.
 func (f *Facts) conditions() []condition.Condition {
 	facts := condition.Facts{NowMS: f.Now.UnixMilli(), Rejected: f.Kept, Cleanups: f.Cleanups, Unsynced: f.Unsynced}
 	for name, j := range f.Jobs {
@@ -54,6 +54,9 @@ type JobFacts struct {
 	Outage            *advice.Message // what keeps failing, once a run that is retried without limit has used up the usual retries
 
 	Report state.ReportSummary // of the streaming run
+
+	Health  condition.Health // of a saved job
+	Failure *advice.Message  // why it is failing; nil unless an alert may fire for that
 }
 
 func (j *JobFacts) running() bool { return j.Run.ID != "" && !j.Run.Status.Ended() }
@@ -76,10 +79,4 @@ type EndedRun struct {
 	Status          state.Status
 	RunNo, Rejected int64
 	Report          state.ReportSummary
-}
-
-// conditions returns what was wrong with the job at the moment when the run ended.
-func (e EndedRun) conditions() condition.Set {
-	run := condition.Run{Job: e.Name, ID: e.JobID, Failed: e.Status == state.Failed}
-	return condition.BySubject(condition.Find(condition.Facts{Runs: []condition.Run{run}}))[e.Name]
 }

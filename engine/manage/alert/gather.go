@@ -11,6 +11,9 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
+	"seikan/engine/manage/condition"
+	"seikan/engine/manage/schedule"
 	"seikan/engine/manage/submit"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/task"
@@ -31,6 +34,9 @@ func (m *Monitor) gather(
 		names[s.JobID] = s.Name
 	}
 	if err := m.addRuns(ctx, &f, names); err != nil {
+		return f, err
+	}
+	if err := m.addHealth(ctx, &f, rules, firing); err != nil {
 		return f, err
 	}
 	if err := m.addDifferences(ctx, &f); err != nil {
@@ -144,6 +150,36 @@ func (m *Monitor) addRuns(ctx context.Context, f *Facts, names savedNames) error
 	return nil
 }
 
+// addHealth adds the health of the saved jobs, and describes the failures that a rule has yet to report.
+func (m *Monitor) addHealth(ctx context.Context, f *Facts, rules []state.AlertRule, firing []state.Alert) error {
+	outcomes, err := m.Jobs.Outcomes(ctx)
+	if err != nil {
+		return err
+	}
+	fires := map[[2]string]bool{}
+	for _, a := range firing {
+		fires[[2]string{a.Rule, a.Subject}] = true
+	}
+	for name, j := range f.Jobs {
+		outcome := outcomes[name]
+		j.Health = condition.HealthOf(j.Saved, outcome, schedule.Facts{Now: f.Now, Running: j.running()})
+		willFire := func(r state.AlertRule) bool {
+			return r.Kind == Failed && cmp.Or(r.Job, name) == name && !fires[[2]string{r.Name, name}]
+		}
+		if !j.Health.Failing || !slices.ContainsFunc(rules, willFire) {
+			continue
+		}
+		j.Failure = advice.Text(cause.Code(j.Health.Cause.Code).Summary())
+		if j.Run.ID != outcome.JobID || j.Run.RunNo != outcome.RunNo {
+			continue
+		}
+		if j.Failure, err = causeOf(ctx, m.Jobs, j.Run.ID, j.Run.RunNo, j.Run.Error); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // addDifferences adds what the last comparison of each job has found.
 func (m *Monitor) addDifferences(ctx context.Context, f *Facts) error {
 	differences, err := m.Jobs.Differences(ctx)
@@ -219,11 +255,11 @@ func (m *Monitor) addEndedRuns(ctx context.Context, f *Facts, cursor state.Alert
 	for _, run := range cursor.Ended {
 		ended := EndedRun{Name: names.of(run.JobID, run.Name), JobID: run.JobID, RunNo: run.RunNo, Status: run.Status}
 		if run.Status == state.Failed {
-			cause, err := causeOf(ctx, m.Jobs, run.JobID, run.RunNo, run.Error)
+			why, err := causeOf(ctx, m.Jobs, run.JobID, run.RunNo, run.Error)
 			if err != nil {
 				return err
 			}
-			ended.Cause = cause
+			ended.Cause = why
 		}
 		var counters map[string]int64
 		if json.Unmarshal([]byte(run.Metrics), &counters) == nil {

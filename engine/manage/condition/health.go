@@ -24,7 +24,7 @@ type Health struct {
 	LastSuccessMS int64 `json:"last_success_ms,omitempty"`
 	// NextDueMS is the first scheduled start that has neither happened nor been skipped. It is in the past while that start is awaited.
 	NextDueMS int64 `json:"next_due_ms,omitempty"`
-	// Late indicates that a start was refused or skipped since the last run began, or is overdue. A paused job is never late.
+	// Late indicates that the last start was refused, that a run has outlasted a start, or that one is overdue. A paused job is never late.
 	Late bool `json:"late"`
 	// OutOfSync indicates that a table is known to differ from its source, or that its schema change waits for a decision.
 	OutOfSync bool `json:"out_of_sync"`
@@ -60,8 +60,9 @@ func HealthOf(s state.SavedJob, o state.Outcome, f schedule.Facts) Health {
 	if refused && !h.Failing {
 		h.Cause = state.Cause{Code: string(cause.StartRefused)}
 	}
+	overruns := s.Skipped > 0 && f.Running
 	overdue := h.NextDueMS != 0 && f.Now.UnixMilli()-h.NextDueMS > LateStart.Milliseconds()
-	h.Late = refused || s.Skipped > 0 || overdue
+	h.Late = refused || overruns || overdue
 	return h
 }
 

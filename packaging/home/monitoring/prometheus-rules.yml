@@ -6,9 +6,7 @@ groups:
   - name: seikan-jobs
     rules:
       - alert: SeikanJobFailed
-        expr: |
-          max by (cluster, name) (last_over_time(seikan_saved_job_condition{condition="failed"}[1m]))
-          unless max by (cluster, name) (last_over_time(seikan_saved_job_paused[1m])) == 1
+        expr: max by (cluster, name) (last_over_time(seikan_saved_job_failing[1m])) == 1
         labels: {severity: critical}
         annotations:
           summary: Job {{ $labels.name }} failed

@@ -4,8 +4,8 @@ tests:
   - name: a failure is one alert across a change of master, and then ends
     interval: 30s
     input_series:
-      - {series: 'seikan_saved_job_condition{name="a", condition="failed", instance="n1"}', values: 1 1 stale}
-      - {series: 'seikan_saved_job_condition{name="a", condition="failed", instance="n2"}', values: _ _ _ 1 1 stale}
+      - {series: 'seikan_saved_job_failing{name="a", instance="n1"}', values: 1 1 stale}
+      - {series: 'seikan_saved_job_failing{name="a", instance="n2"}', values: _ _ _ 1 1 stale}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 1m
@@ -24,6 +24,7 @@ tests:
     input_series:
       - {series: 'seikan_saved_job_paused{name="a"}', values: 1+0x20}
       - {series: 'seikan_saved_job_condition{name="a", condition="failed"}', values: 1+0x20}
+      - {series: 'seikan_saved_job_failing{name="a"}', values: 0+0x20}
       - {series: 'seikan_saved_job_lag_seconds{name="a"}', values: 900+0x20}
       - {series: 'seikan_saved_job_retained_log_bytes{name="a"}', values: 2e10+0x20}
     promql_expr_test:
@@ -35,7 +36,7 @@ tests:
   - name: every rule is silent at its threshold and fires beyond it
     interval: 30s
     input_series:
-      - {series: 'seikan_saved_job_condition{name="a", condition="failed"}', values: _x21 1+0x20}
+      - {series: 'seikan_saved_job_failing{name="a"}', values: 0+0x20 1+0x20}
       - {series: 'seikan_saved_job_condition{name="a", condition="missed_start"}', values: _x21 1+0x20}
       - {series: 'seikan_saved_job_condition{name="a", condition="stalled"}', values: _x21 1+0x20}
       - {series: 'seikan_saved_job_condition{name="a", condition="cleanup"}', values: _x21 1+0x20}

@@ -57,6 +57,8 @@ function SummaryStatus({ job: { saved, last } }: { job: JobSummary }) {
   if (last?.stalled_ms) return <Stalled />
   if (last?.cut_over) return <CutOver />
   if (last && (last.finished_ms === null || !saved?.paused)) return <Status state={shownState(last)} />
+  if (saved?.health.failing) return <Status state="failed" />
+  if (saved?.health.last_success_ms && !saved.paused && saved.trigger !== 'continuous') return <Status state="finished" />
   return (
     <Status state="canceled" icon={saved?.paused ? CirclePauseIcon : CircleDashedIcon}>
       {t(saved?.paused ? 'paused' : 'notRun')}
@@ -90,10 +92,14 @@ function Name({ job }: { job: JobSummary }) {
 
 function RemarkLine({ remark }: { remark: Remark }) {
   const t = useText()
+  if (remark.kind === 'paused') {
+    const time = <Time ms={remark.since} />
+    return <span className="subline dim">{remark.by ? t.rich('pausedBySince', { user: remark.by, time }) : t.rich('pausedSince', { time })}</span>
+  }
   if ('text' in remark) {
     return (
-      <span className={`subline ${remark.kind === 'failure' ? 'failed' : 'dim'}`} title={remark.text}>
-        {remark.text}
+      <span className={`subline ${remark.kind === 'failure' || remark.kind === 'problem' ? 'failed' : 'dim'}`} title={remark.text}>
+        {remark.since ? t.rich('failingSince', { time: <Time ms={remark.since} />, cause: <span>{remark.text}</span> }) : remark.text}
       </span>
     )
   }
@@ -105,10 +111,11 @@ function RemarkLine({ remark }: { remark: Remark }) {
 }
 
 /** The lag of a streaming job, since when it is paused, or when the job last succeeded. */
-function Freshness({ job: { saved, last, last_success_ms: success } }: { job: JobSummary }) {
+function Freshness({ job: { saved, last, last_success_ms } }: { job: JobSummary }) {
   const t = useText()
+  const success = saved ? saved.health.last_success_ms : last_success_ms
   if (last?.state === 'running' && last.job_mode === 'STREAMING') return <Progress job={last} />
-  const isPaused = last?.paused || (saved?.paused && last?.state === 'savepoint')
+  const isPaused = last?.paused || (saved?.paused && !saved.health.paused_ms && last?.state === 'savepoint')
   const pausedAt = isPaused && last?.finished_ms
   if (pausedAt) return t.rich('pausedAgo', { time: <Age since={pausedAt} /> })
   return success ? t.rich('ago', { time: <Age since={success} /> }) : none

@@ -97,7 +97,7 @@ function Jobs({ label, jobs, direction }: { label: string; jobs: readonly Lineag
           <b className="clip" translate="no">
             {job.job_name}
           </b>
-          {job.job_id ? <Status state={shownState(job)} /> : <span className="status dim">{t('notRun')}</span>}
+          {job.job_id || job.failing ? <Status state={job.failing ? 'failed' : shownState(job)} /> : <span className="status dim">{t('notRun')}</span>}
           <p>{t.rich(direction, { table: otherSide(job) })}</p>
         </Link>
       ))}

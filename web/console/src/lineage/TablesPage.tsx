@@ -14,7 +14,6 @@ import { SearchField } from '../job/SearchField'
 import { Page } from '../shell/Page'
 import { countJobs, pathOfJob, SystemOf, WriteTime } from './parts'
 import { useText } from './text'
-import { shownState } from '../components/shownState'
 
 const groups = ['all', 'written', 'read'] as const
 const none = <span className="faint">–</span>
@@ -132,8 +131,8 @@ function Jobs({ table, jobs, direction }: { table: LineageTable; jobs: readonly 
 function LastWrite({ table: { last_write_ms: ms, writers } }: { table: LineageTable }) {
   const t = useText()
   const time = !!ms && <WriteTime ms={ms} />
-  if (writers.length > 0 && writers.every(job => !job.job_id)) return <span className="dim">{t('notRun')}</span>
-  if (!writers.some(job => shownState(job) === 'failed')) return time || none
+  if (writers.length > 0 && writers.every(job => !job.job_id && !job.failing)) return <span className="dim">{t('notRun')}</span>
+  if (!writers.some(job => job.failing)) return time || none
   return <span className="failed">{time ? t.rich('writeThenFailure', { time }) : t('runFailed')}</span>
 }
 
