@@ -76,12 +76,12 @@ func (s *Service) count(ctx context.Context) error {
 
 // nameOf returns state.KeptRejected.Name.
 func (s *Service) nameOf(ctx context.Context, jobID string) (string, error) {
-	saved, err := s.Jobs.SavedJobHeads(ctx)
+	saved, err := s.Jobs.SavedJobsOfRun(ctx, "", jobID)
 	if err != nil {
 		return "", err
 	}
-	if i := slices.IndexFunc(saved, func(j state.SavedJob) bool { return j.JobID == jobID }); i >= 0 {
-		return saved[i].Name, nil
+	if len(saved) > 0 {
+		return saved[0].Name, nil
 	}
 	run, err := s.Jobs.Job(ctx, jobID)
 	if err != nil && !errors.Is(err, state.ErrNotFound) {
