@@ -42,7 +42,7 @@ type ConnectionView struct {
 func (a *API) readFailureFacts(ctx context.Context) (f issueFacts, err error) {
 	now := a.now()
 	f.now = now.UnixMilli()
-	if f.jobs, err = a.allJobs(ctx); err != nil {
+	if f.jobs, err = a.newestJobs(ctx, 1); err != nil {
 		return f, err
 	}
 	if f.saved, err = savedjob.List(db.Stale(ctx), a.b.Jobs(), now); err != nil {

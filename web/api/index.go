@@ -30,8 +30,9 @@ type index struct {
 	older map[string]*entry    // jobs of the history alone
 
 	byID    map[string]*entry
-	order   []*entry // the newest first
-	awaited bool     // the history has yet to number new jobs
+	order   []*entry         // the newest first
+	newest  map[int][]*entry // parts of order; see newestRuns
+	awaited bool             // the history has yet to number new jobs
 }
 
 type liveEntry struct {
@@ -215,6 +216,7 @@ func (i *index) join() {
 	for id, e := range i.live {
 		i.byID[id] = e.entry
 	}
+	i.newest = map[int][]*entry{}
 	i.order = make([]*entry, 0, len(i.byID))
 	for _, e := range i.byID {
 		i.order = append(i.order, e)

@@ -105,6 +105,10 @@ func (a *API) allJobs(ctx context.Context) ([]listed, error) {
 	if err != nil {
 		return nil, err
 	}
+	return a.withLiveValues(ctx, entries), nil
+}
+
+func (a *API) withLiveValues(ctx context.Context, entries []*entry) []listed {
 	live := a.running(ctx)
 	missing, err := a.missing.get(ctx)
 	if err != nil {
@@ -115,7 +119,7 @@ func (a *API) allJobs(ctx context.Context) ([]listed, error) {
 		out[i] = listed{Job: e.now(live), tables: e.tables, text: e.text}
 		out[i].MissingRows = missing[e.job.JobID]
 	}
-	return out, nil
+	return out
 }
 
 // running returns what the master knows. Without a master, it is what the last one knew.

@@ -29,7 +29,12 @@ func (a *API) overview(c *Call) error {
 	if err != nil {
 		return err
 	}
+	runs, byID, err := a.entries(c.ctx())
+	if err != nil {
+		return err
+	}
 	out := summaryOf(f.jobs, time.UnixMilli(f.now))
+	out.countEnded(runs)
 	out.Nodes, out.AlertsFiring = f.nodes, len(firing)
 	out.AnyJobs = out.AnyJobs || len(f.saved) > 0
 	out.Freshness, f.late = freshnessOf(summarize(summaryFacts{saved: f.saved, runs: f.jobs}), firing)
@@ -45,7 +50,7 @@ func (a *API) overview(c *Call) error {
 		out.Events = []Event{}
 	}
 	out.Issues = issuesOf(f)
-	nameTargets(out.Issues, f.jobs)
+	nameTargets(out.Issues, byID)
 	if isConsole {
 		showJobsOnce(&out, f)
 	}
@@ -107,16 +112,10 @@ func (a *API) readIssueFacts(c *Call) (issueFacts, error) {
 }
 
 // nameTargets adds the targets of their jobs to the issues of rejected rows.
-func nameTargets(issues []Issue, jobs []listed) {
-	byJob := map[string]*Issue{}
+func nameTargets(issues []Issue, byID map[string]*entry) {
 	for i := range issues {
-		if issues[i].Kind == IssueRowsRejected {
-			byJob[issues[i].JobID] = &issues[i]
-		}
-	}
-	for i := range jobs {
-		if issue := byJob[jobs[i].JobID]; issue != nil {
-			issue.Targets = jobs[i].Targets
+		if run := byID[issues[i].JobID]; run != nil && issues[i].Kind == IssueRowsRejected {
+			issues[i].Targets = run.job.Targets
 		}
 	}
 }
@@ -150,11 +149,14 @@ func (a *API) readFailing(ctx context.Context) (map[string]int, error) {
 	return out, err
 }
 
-// summaryOf counts jobs, the newest first.
+// countedHours is the period for which an Overview counts the runs that have ended.
+const countedHours = 24
+
+// summaryOf counts the runs that have not ended.
 func summaryOf(jobs []listed, now time.Time) Overview {
-	const hours = 24
-	first := now.Truncate(time.Hour).Add(-(hours - 1) * time.Hour).UnixMilli()
-	out := Overview{AtMS: now.UnixMilli(), Counts: map[JobState]int{}, Busiest: []Job{}, Events: []Event{}, AnyJobs: len(jobs) > 0, Hours: make([]Hour, hours)}
+	first := now.Truncate(time.Hour).Add(-(countedHours - 1) * time.Hour).UnixMilli()
+	out := Overview{AtMS: now.UnixMilli(), Counts: map[JobState]int{}, Busiest: []Job{}, Events: []Event{}, AnyJobs: len(jobs) > 0}
+	out.Hours = make([]Hour, countedHours)
 	for i := range out.Hours {
 		out.Hours[i].FromMS = first + int64(i)*time.Hour.Milliseconds()
 	}
@@ -163,7 +165,7 @@ func summaryOf(jobs []listed, now time.Time) Overview {
 	}
 	for i := range jobs {
 		j := &jobs[i]
-		if j.FinishedMS == nil || *j.FinishedMS > out.AtMS-(hours*time.Hour).Milliseconds() {
+		if j.FinishedMS == nil {
 			out.Counts[j.State]++
 		}
 		if j.SinkRowsPerS != nil {
@@ -171,10 +173,25 @@ func summaryOf(jobs []listed, now time.Time) Overview {
 			out.SinkRowsPerS += *j.SinkRowsPerS
 			out.Busiest = append(out.Busiest, j.Job)
 		}
+	}
+	out.SourceRowsPerS = round(out.SourceRowsPerS, 1)
+	out.SinkRowsPerS = round(out.SinkRowsPerS, 1)
+	slices.SortStableFunc(out.Busiest, func(a, b Job) int { return cmp.Compare(*b.SinkRowsPerS, *a.SinkRowsPerS) })
+	return out
+}
+
+// countEnded adds the runs that have ended to Counts and Hours.
+func (o *Overview) countEnded(runs []*entry) {
+	first := o.Hours[0].FromMS
+	for _, e := range runs {
+		j := &e.job
+		if j.FinishedMS != nil && *j.FinishedMS > o.AtMS-(countedHours*time.Hour).Milliseconds() {
+			o.Counts[j.State]++
+		}
 		if j.FinishedMS == nil || *j.FinishedMS < first {
 			continue
 		}
-		h := &out.Hours[min(int((*j.FinishedMS-first)/time.Hour.Milliseconds()), hours-1)]
+		h := &o.Hours[min(int((*j.FinishedMS-first)/time.Hour.Milliseconds()), countedHours-1)]
 		switch j.State {
 		case JobFinished:
 			h.Finished++
@@ -187,8 +204,4 @@ func summaryOf(jobs []listed, now time.Time) Overview {
 			h.Canceled++
 		}
 	}
-	out.SourceRowsPerS = round(out.SourceRowsPerS, 1)
-	out.SinkRowsPerS = round(out.SinkRowsPerS, 1)
-	slices.SortStableFunc(out.Busiest, func(a, b Job) int { return cmp.Compare(*b.SinkRowsPerS, *a.SinkRowsPerS) })
-	return out
 }

@@ -73,7 +73,7 @@ type summaryFacts struct {
 
 // readSummaryFacts needs the same few queries for any number of jobs.
 func (a *API) readSummaryFacts(ctx context.Context) (f summaryFacts, err error) {
-	if f.runs, err = a.allJobs(ctx); err != nil {
+	if f.runs, err = a.newestJobs(ctx, lastRuns); err != nil {
 		return f, err
 	}
 	if f.saved, err = savedjob.List(db.Stale(ctx), a.b.Jobs(), a.now()); err != nil {
@@ -228,7 +228,11 @@ func (a *API) jobSummaries(c *Call) error {
 	}
 	out := listSummaries(summarize(facts), f, p, withMatches)
 	out.Pauses = savedjob.BulkPauses(facts.saved)
-	out.AllRuns = len(facts.runs)
+	runs, _, err := a.entries(c.ctx())
+	if err != nil {
+		return err
+	}
+	out.AllRuns = len(runs)
 	var shown []*Job
 	for _, s := range out.Jobs {
 		if s.Last != nil {
