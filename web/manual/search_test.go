@@ -84,7 +84,9 @@ func TestAWinnerHasEveryWord(t *testing.T) {
 
 func TestEveryCodeLeadsToItsRow(t *testing.T) {
 	t.Parallel()
-	codes := regexp.MustCompile("\n\\| `([^`]+)` \\|").FindAllStringSubmatch(read("reference/error-codes.md"), -1)
+	// The causes, such as "timeout", are ordinary words, for which a guide is the better answer.
+	page, _, _ := strings.Cut(read("reference/error-codes.md"), "\n## Causes of failures")
+	codes := regexp.MustCompile("\n\\| `([^`]+)` \\|").FindAllStringSubmatch(page, -1)
 	if len(codes) < 20 {
 		t.Fatalf("only %d codes", len(codes))
 	}
