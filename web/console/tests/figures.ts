@@ -2,24 +2,19 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 
 import type { Page } from 'playwright-core'
-import { afterAll, inject, test } from 'vitest'
+import { inject, test } from 'vitest'
 
 import { useBrowser, visit } from './browser'
 import { submit } from './cluster'
 import { large, talkative } from './jobs'
 import { listMany } from './many'
+import { median, ms, tell } from './measured'
 import { addConnection, seikan } from './postgres'
 import { editJob } from './wizard'
 
 const open = useBrowser()
 const cluster = inject('cluster')
-const rows: string[] = []
-const tell = (what: string, value: string) => rows.push(`| ${what} | ${value} |`)
-afterAll(() => console.log(['', '| What | Measured |', '|---|---|', ...rows, ''].join('\n')))
 
-const sorted = (values: number[]) => [...values].sort((a, b) => a - b)
-const median = (values: number[]) => sorted(values)[values.length >> 1] ?? NaN
-const ms = (value: number) => `${Math.round(value)} ms`
 const sleep = (ms: number) => new Promise(done => setTimeout(done, ms))
 
 test('JavaScript on first load', async () => {
