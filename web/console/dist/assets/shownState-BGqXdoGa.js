@@ -1,1 +1,0 @@
-var e=({state:e,paused:t})=>t?`paused`:e,t=e=>e===`paused`?`canceled`:e;export{e as n,t};
