@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 
-import { expect } from 'vitest'
+import { vi } from 'vitest'
 
 import { end, start } from './cluster'
 import { freePorts } from './ports'
@@ -82,11 +82,11 @@ const mostRealRuns = 1200
 
 /** Runs each of the jobs once, and waits for the end. */
 async function runJobs(fleet: Fleet, names: string[]) {
-  const active = async () => (await fleet.call<unknown[]>('/running-jobs')).length
+  const isIdle = async () => (await fleet.call<unknown[]>('/running-jobs')).length === 0
   for (let i = 0; i < names.length; i += startsAtOnce) {
     const some = names.slice(i, i + startsAtOnce)
     await Promise.all(some.map(name => fleet.call(`/api/v1/saved-jobs/${name}/actions`, { action: 'run' })))
-    await expect.poll(active, { interval: 100, timeout: 300_000 }).toBe(0)
+    await vi.waitUntil(isIdle, { interval: 100, timeout: 300_000 })
   }
 }
 
