@@ -4,6 +4,7 @@ package scrub
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -38,11 +39,17 @@ func (s State) History(ctx context.Context) (done bool, err error) {
 		return false, err
 	}
 	var unprotected error
+	clean := map[[sha256.Size]byte]bool{} // the runs of a job have the same text
 	if err := s.Jobs.RewriteTexts(ctx, func(text string) string {
+		sum := sha256.Sum256([]byte(text))
+		if clean[sum] {
+			return text
+		}
 		protected, err := s.protect(text)
 		if err != nil {
 			unprotected = err // the other jobs are scrubbed nonetheless
 		}
+		clean[sum] = protected == text
 		return protected
 	}); err != nil {
 		return false, err

@@ -32,7 +32,7 @@ func TestWordsAreCompleted(t *testing.T) {
 		".sch|":                                    ".schema ",
 		".schema node_metrics_1|":                  "node_metrics_1m",
 		".mode c|":                                 "csv",
-		".questions 1|":                            "1 10 11 12 13",
+		".questions 1|":                            "1 10 11 12 13 14 15 16 17",
 	} {
 		at := strings.IndexByte(line, '|')
 		head, found, tail := s.complete("", line[:at]+line[at+1:], len([]rune(line[:at])))

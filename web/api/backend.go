@@ -132,6 +132,7 @@ type API struct {
 	growth    growth
 	recent    recent
 	systems   savedSystems
+	saved     savedList
 	loads     loads
 	following logTailCache
 	trying    chan struct{} // has an element for each job file that connects to its systems

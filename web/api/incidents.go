@@ -9,7 +9,6 @@ import (
 	"seikan/engine/foundation/cause"
 	"seikan/engine/manage/condition"
 	"seikan/engine/manage/connection"
-	"seikan/engine/manage/savedjob"
 )
 
 // Incident is what an issue of failed jobs says about all of them. Their names are its JobName and SameCause.
@@ -45,7 +44,7 @@ func (a *API) readFailureFacts(ctx context.Context) (f issueFacts, err error) {
 	if f.jobs, err = a.newestJobs(ctx, 1); err != nil {
 		return f, err
 	}
-	if f.saved, err = savedjob.List(db.Stale(ctx), a.b.Jobs(), now); err != nil {
+	if f.saved, err = a.listSaved(ctx); err != nil {
 		return f, err
 	}
 	if f.removed, err = a.removals.read(db.Stale(ctx), a.b.Jobs()); err != nil {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/db"
 	"seikan/db/state"
 	"seikan/engine/manage/savedjob"
 )
@@ -134,7 +133,7 @@ func failingAmong(saved []savedjob.Job) func(LineageJob) bool {
 
 // readLineage returns the tables of each job's last planned run, or else of its saved version.
 func (a *API) readLineage(ctx context.Context) ([]LineageTable, error) {
-	saved, err := savedjob.List(db.Stale(ctx), a.b.Jobs(), a.now())
+	saved, err := a.listSaved(ctx)
 	if err != nil {
 		return nil, err
 	}

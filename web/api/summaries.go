@@ -76,7 +76,7 @@ func (a *API) readSummaryFacts(ctx context.Context) (f summaryFacts, err error) 
 	if f.runs, err = a.newestJobs(ctx, lastRuns); err != nil {
 		return f, err
 	}
-	if f.saved, err = savedjob.List(db.Stale(ctx), a.b.Jobs(), a.now()); err != nil {
+	if f.saved, err = a.listSaved(ctx); err != nil {
 		return f, err
 	}
 	if f.systems, err = a.systemsOfSaved(ctx, f.saved); err != nil {

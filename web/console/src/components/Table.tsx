@@ -1,6 +1,6 @@
 import { useWindowVirtualizer } from '@tanstack/react-virtual'
 import { ChevronDownIcon, ChevronUpIcon } from 'lucide-react'
-import { memo, type ReactNode, useEffect, useLayoutEffect, useRef, useState } from 'react'
+import { memo, type ReactNode, useDeferredValue, useEffect, useLayoutEffect, useRef, useState } from 'react'
 
 import { useText } from './text'
 
@@ -45,6 +45,8 @@ interface Props<R> {
 const many = 200
 /** So many rows are added and removed at once: each change costs a layout of the table. */
 const block = 10
+/** So many rows fill a screen. They are rendered first, and the others of a short table after them. */
+const screenful = 20
 const bones = [70, 110, 90, 130, 60]
 
 /** A table. It is rendered quickly however many rows it has. */
@@ -62,15 +64,17 @@ export function Table<R>({ label, columns, rows, id, total, onView, sort = '', o
   const loaded = rows?.length
   useEffect(() => view.current?.(first, last), [first, last, loaded])
 
+  const rendered = Math.max(screenful, useDeferredValue(count))
+  const isPartial = !virtual && rendered < count
   const shown = []
-  for (let i = first; rows && i <= last; i++) {
+  for (let i = first; rows && i <= (isPartial ? rendered - 1 : last); i++) {
     const row = rows[i]
     shown.push(row ? <Row key={id(row)} row={row} columns={columns} index={virtual ? i + 2 : undefined} /> : <Bones key={i} columns={columns} index={i} />)
   }
   return (
     // eslint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- so that it can be scrolled with the keyboard
     <div className={`table-wrap ${virtual && fixed ? 'long' : ''}`} tabIndex={0} role="region" aria-label={label}>
-      <table className={`${className} ${fixed ? 'fixed' : ''}`} aria-rowcount={virtual ? count + 1 : undefined} aria-busy={!rows}>
+      <table className={`${className} ${fixed ? 'fixed' : ''}`} aria-rowcount={virtual ? count + 1 : undefined} aria-busy={!rows || isPartial}>
         <thead>
           <tr>
             {columns.map(c => (

@@ -14,7 +14,7 @@ export const jobPath = (name: string) => `/jobs?q=${encodeURIComponent(name)}`
 /** How many jobs are listed until the user asks for all. */
 const firstJobs = 10
 
-/** The jobs that use a connection, with the state of their last run. */
+/** The jobs that use a connection, each as failed if it is failing, or else with the state of its last run. */
 export function UsedBy({ jobs }: { jobs: readonly string[] }) {
   const t = useText()
   const [all, showAll] = useState(false)
@@ -28,10 +28,11 @@ export function UsedBy({ jobs }: { jobs: readonly string[] }) {
       <p className="dim">{t('usedHint')}</p>
       <ul className="connection-jobs">
         {listed.map(name => {
-          const last = summaries?.find(summary => summary.name === name)?.last
+          const { last, saved } = summaries?.find(summary => summary.name === name) ?? {}
+          const state = saved?.health.failing ? 'failed' : last && shownState(last)
           return (
             <li key={name}>
-              {last && <Status state={shownState(last)} iconOnly />}
+              {state && <Status state={state} iconOnly />}
               <Link className="name" to={jobPath(name)} translate="no">
                 {name}
               </Link>
