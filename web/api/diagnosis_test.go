@@ -58,6 +58,8 @@ func TestAFailureIsExplainedByItsCause(t *testing.T) {
 		login      = "the database rejected the login"
 		configured = "a source, transform or sink cannot work as configured"
 		dropped    = "a source table does not exist"
+		vague      = "a table, column or privilege is missing, or a statement is invalid"
+		denied     = "the user lacks a privilege that the job needs"
 	)
 	e := &entry{dag: master.Dag{Vertices: []master.DagVertex{{ID: 2, Type: "sink"}}}}
 	ofSource := state.Cause{Code: "login_rejected", Side: "source", Connection: "fin"}
@@ -67,6 +69,7 @@ func TestAFailureIsExplainedByItsCause(t *testing.T) {
 	}{
 		{state.Failure{Summary: login, Vertex: 2, Cause: ofSource}, "login_rejected", "edit_connection", "the job could not connect to its source"},
 		{state.Failure{Summary: dropped, Cause: state.Cause{Code: "table_missing", Side: "source"}}, "table_missing", "edit_tables", dropped},
+		{state.Failure{Summary: vague, Cause: state.Cause{Code: "permission_denied"}}, "permission_denied", "", denied},
 		{state.Failure{Cause: state.Cause{Code: "other", Side: "sink"}}, "other", "", "writing to the target failed"},
 		// As release 0.5.0 has stored them:
 		{state.Failure{Summary: login, Vertex: 2}, "unknown", "edit_connection", login},

@@ -39,6 +39,8 @@ func errorSummary(d *Diagnosis, code string, rejectedRows int64) string {
 		return cmp.Or(ofSide.row, d.Summary)
 	case d.Action == string(cause.EditConnection):
 		return cmp.Or(ofSide.connection, d.Summary, ofSide.other)
+	case d.Cause.Code == string(cause.PermissionDenied): // the stored summary is that of the whole SQLSTATE class
+		return cause.PermissionDenied.Summary()
 	}
 	return cmp.Or(d.Summary, ofSide.other)
 }
