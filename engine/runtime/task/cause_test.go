@@ -44,6 +44,18 @@ func TestTheCauseNamesTheServerThatRefused(t *testing.T) {
 	}
 }
 
+func TestASourceThatCannotListItsSplitsIsTheCause(t *testing.T) {
+	t.Parallel()
+	p := newPipeline(t, &fakeSource{schema: table("t"), refusal: stateError("28P01")}, 1)
+	p.sink(newSink(plugin.AtLeastOnce), 0, 0)
+	p.plan.Pipelines[0].Source.Connection = "fin"
+	_, err := p.run()
+	want := state.Cause{Code: "login_rejected", Side: "source", Connection: "fin"}
+	if got := Describe(err).Cause; got != want {
+		t.Errorf("%v: got %+v, want %+v", err, got, want)
+	}
+}
+
 // SQL's error_code and error_class derive from Failure.Code, which still depends on when the error is met.
 func TestAWrongPasswordHasOneCauseAndKeepsItsErrorCodes(t *testing.T) {
 	t.Parallel()

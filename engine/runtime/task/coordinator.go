@@ -153,6 +153,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	restored.Splits = withHeld(restored.Splits, m.Writers, hasSameLedgers && pc.cfg.Plan.Has(release.Feeds))
 	pc.enumeration = NewEnumeration(source, p.Parallelism, restored)
 	pc.enumeration.exposure = p.Exposure(0)
+	pc.enumeration.place = placeOfSource(p)
 	pc.enumeration.caughtUp = pc.cfg.cutover.IsReleasing()
 	pc.enumeration.withheld = pc.savesSplits()
 	if p.Parallelism > 1 && !p.Source.Source.Traits().Unbounded && p.MayRepeat() {

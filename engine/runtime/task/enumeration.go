@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/cause"
 	"seikan/engine/foundation/pause"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -19,6 +20,7 @@ import (
 type Enumeration struct {
 	source      plugin.ResolvedEnumerator
 	exposure    *plan.Exposure // of source
+	place       cause.Facts    // of source, for the cause of a failure
 	parallelism int
 	watches     bool // source only looks for new splits of a stream, which has no effect
 	mu          sync.Mutex
@@ -179,7 +181,7 @@ func (e *Enumeration) askSource(ctx context.Context) (d plugin.Discovery, err er
 		return d, err
 	}
 	if d, err = e.source.Enumerator.Discover(ctx); err != nil {
-		return d, advice.Errorf("find what to read: %w", e.exposure.Error(handlingRows(err)))
+		return d, e.place.Mark(advice.Errorf("find what to read: %w", e.exposure.Error(handlingRows(err))))
 	}
 	return d, nil
 }

@@ -65,7 +65,7 @@ func located(err error, first int, p *plan.Pipeline, vertex int) error {
 			spec = p.Source.Factory.Spec
 		}
 		options = p.Source.Options
-		e.place = cause.Facts{Side: cause.Source, Connection: p.Source.Connection}
+		e.place = placeOfSource(p)
 	case sink < 0:
 		spec = p.Transforms[vertex-1].Factory.Spec
 		options = p.Transforms[vertex-1].Options
@@ -84,6 +84,11 @@ func located(err error, first int, p *plan.Pipeline, vertex int) error {
 		e.line = options.Pos().Line
 	}
 	return e
+}
+
+// placeOfSource returns the side and the connection of a pipeline's source.
+func placeOfSource(p *plan.Pipeline) cause.Facts {
+	return cause.Facts{Side: cause.Source, Connection: p.Source.Connection}
 }
 
 // placeOf returns the side and the connection of a sink.

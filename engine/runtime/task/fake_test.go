@@ -44,6 +44,8 @@ type fakeSource struct {
 	poll func(ctx context.Context, split string, at int64) (record.Event, error)
 	// bad tells which rows the reader reports as bad.
 	bad func(id int64) bool
+	// refusal is the error of Discover.
+	refusal error
 
 	mu   sync.Mutex
 	open int            // readers and enumerators not closed
@@ -95,7 +97,7 @@ func (e *fakeEnumerator) Discover(context.Context) (plugin.Discovery, error) {
 		e.Round++
 	}
 	d.Done = e.Round >= len(e.source.rounds) && !e.source.traits.Unbounded
-	return d, nil
+	return d, e.source.refusal
 }
 
 func (e *fakeEnumerator) Snapshot() (plugin.State, error) {
