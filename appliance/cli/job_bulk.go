@@ -54,9 +54,15 @@ func checkFilterValues(c *cobra.Command) error {
 // hasOnlyLabel reports whether a filter needs no more than the list of saved jobs.
 func hasOnlyLabel(f savedjob.Filter) bool { return f == savedjob.Filter{Label: f.Label} }
 
+// lacksMethod reports whether a node does not know a method. Release 0.5.0 tells the holder of a token that the method takes none.
+func lacksMethod(err error) bool {
+	takesNoToken := errors.Is(err, api.ErrToken) && strings.Contains(err.Error(), "only seikan jobs and seikan apply take one")
+	return takesNoToken || errors.Is(err, api.ErrRequest)
+}
+
 // needsBulkRelease explains the error of a node that lacks the methods for filters.
 func needsBulkRelease(err error) error {
-	if errors.Is(err, api.ErrRequest) {
+	if lacksMethod(err) {
 		return errors.New("the node runs a release before 0.6.0, which can only pause, unpause and run by --label; upgrade it first")
 	}
 	return withCode(err)
@@ -199,7 +205,7 @@ var bulkEffects = map[string]string{
 func sendBulk(ctx context.Context, client *api.Client, a savedjob.BulkAction) (savedjob.BulkResult, error) {
 	var all savedjob.BulkResult
 	err := api.MethodSavedActMany.Call(ctx, client, a, &all)
-	if isReleased := a.Label != "" && a.Undo == "" && !a.DryRun; isReleased && errors.Is(err, api.ErrRequest) {
+	if isReleased := a.Label != "" && a.Undo == "" && !a.DryRun; isReleased && lacksMethod(err) {
 		err = api.MethodSavedActLabel.Call(ctx, client, savedjob.BulkAction{Label: a.Label, Action: a.Action}, &all)
 	}
 	for err == nil && len(all.Remaining) > 0 {
