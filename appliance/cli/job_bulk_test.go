@@ -16,11 +16,11 @@ func TestFiltersChooseJobsToPauseUndoAndRemove(t *testing.T) {
 	for name, file := range map[string]string{"early": "writer.conf", "load": "writer.conf", "report": "reader.conf"} {
 		h.output(0, "job", "save", file, "-n", name, "--schedule", "0 2 1 1 *")
 	}
-	h.says(0, `STATUS\nreport [^\n]*\n$`, "job", "saved", "--reads", "wh")
+	h.says(0, `HEALTH\nreport [^\n]*\n$`, "job", "saved", "--reads", "wh")
 	h.says(3, "--writes is empty", "job", "pause", "--writes", "", "--trigger", "schedule")
 	h.says(3, "show: expected", "job", "pause", "--show", "broken")
 	h.says(2, "--dry-run needs a filter", "job", "run", "load", "--dry-run")
-	h.says(0, `EFFECT\nearly +starts a new run\nload +starts a new run\n$`, "job", "run", "--writes", "wh", "--dry-run")
+	h.says(0, `EFFECT\nearly +starts a new run\nload +starts a new run\nnote: no job was changed\n$`, "job", "run", "--writes", "wh", "--dry-run")
 
 	h.output(0, "job", "pause", "early")
 	h.says(0, "skipped early: it is already paused", "job", "pause", "--writes", "wh")
@@ -29,9 +29,9 @@ func TestFiltersChooseJobsToPauseUndoAndRemove(t *testing.T) {
 		t.Fatal("the list does not say how to undo the pause")
 	}
 	h.output(0, "job", "unpause", "--undo", undo[1])
-	h.says(0, `STATUS\nearly [^\n]*\n$`, "job", "saved", "--show", "paused")
+	h.says(0, `HEALTH\nearly [^\n]*\n$`, "job", "saved", "--show", "paused")
 
 	h.says(1, `(?s)job load: versions \(1\): released.*add --yes`, "job", "remove", "--writes", "wh")
 	h.says(0, `early +versions.*\nload +versions`, "job", "remove", "--writes", "wh", "--yes")
-	h.says(0, `STATUS\nreport [^\n]*\n$`, "job", "saved")
+	h.says(0, `HEALTH\nreport [^\n]*\n$`, "job", "saved")
 }
