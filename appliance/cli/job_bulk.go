@@ -198,6 +198,7 @@ var bulkEffects = map[string]string{
 	"skips_starts":   "skips its starts",
 	"awaits_trigger": "starts with its trigger again",
 	"starts":         "starts a new run",
+	"appends":        "starts a new run, which appends to the rows of earlier runs",
 	"resumes":        "resumes its last run",
 }
 

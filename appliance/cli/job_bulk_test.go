@@ -2,7 +2,10 @@ package cli_test
 
 import (
 	"regexp"
+	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/wait"
 )
 
 func TestFiltersChooseJobsToPauseUndoAndRemove(t *testing.T) {
@@ -21,6 +24,9 @@ func TestFiltersChooseJobsToPauseUndoAndRemove(t *testing.T) {
 	h.says(3, "show: expected", "job", "pause", "--show", "broken")
 	h.says(2, "--dry-run needs a filter", "job", "run", "load", "--dry-run")
 	h.says(0, `EFFECT\nearly +starts a new run\nload +starts a new run\nnote: no job was changed\n$`, "job", "run", "--writes", "wh", "--dry-run")
+	h.output(0, "job", "run", "load")
+	wait.For(t, "the first run", func() bool { return strings.Contains(h.output(0, "job", "saved", "--writes", "wh"), "FINISHED") })
+	h.says(0, `early +starts a new run\nload +starts a new run, which appends`, "job", "run", "--writes", "wh", "--dry-run")
 
 	h.output(0, "job", "pause", "early")
 	h.says(0, "skipped early: it is already paused", "job", "pause", "--writes", "wh")

@@ -62,7 +62,7 @@ type BulkResult struct {
 	// PauseID undoes this pause. A pause has none until all nodes run release 0.6.0.
 	PauseID string `json:"pause_id,omitempty"`
 	// Effects say by name what a dry run of pause, resume or run expects of each job: stops (with a savepoint), skips_starts,
-	// awaits_trigger, starts (a new run) or resumes (its last run).
+	// awaits_trigger, starts (a new run), appends (a new run whose target keeps the rows of earlier ones) or resumes (its last run).
 	Effects  map[string]string `json:"effects,omitempty"`
 	Removals []JobRemoval      `json:"removals,omitempty"`
 	// Remaining are the jobs that remove has had no time for. Send the request again with these names.

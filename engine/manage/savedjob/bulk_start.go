@@ -60,8 +60,12 @@ func (v *Service) predictStart(ctx context.Context, name, action string) (effect
 	}
 	s.Problem = ""
 	step, next, err := v.decide(ctx, s, &f)
-	if step == schedule.Resume || f.Running {
+	if err != nil || step == schedule.Resume || f.Running {
 		return "resumes", next.Problem, err
+	}
+	written, found, err := v.Jobs.LastRun(ctx, s.Name, "", state.EndedRuns, state.WritingRuns)
+	if planned := summaryOf(written); found && planned.Effects != nil && writesOf(s, state.Submit{}, planned).Doubles {
+		return "appends", next.Problem, err
 	}
 	return "starts", next.Problem, err
 }

@@ -23,7 +23,7 @@ interface Props {
   close: () => void
 }
 
-type Effect = 'stops' | 'skips_starts' | 'awaits_trigger' | 'starts' | 'resumes'
+type Effect = 'stops' | 'skips_starts' | 'awaits_trigger' | 'starts' | 'appends' | 'resumes'
 
 /** Says what an action does to each of several jobs, and applies it to exactly the jobs that it lists. */
 export function ActionDialog({ action, names, undo, skipPaused, close }: Props) {

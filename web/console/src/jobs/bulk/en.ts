@@ -110,6 +110,7 @@ export default {
   effect_skips_starts: 'Skips its starts',
   effect_awaits_trigger: 'Starts with its trigger again',
   effect_starts: 'Starts a new run',
+  effect_appends: 'Starts a new run, which appends to the rows of earlier runs',
   effect_resumes: 'Resumes its last run',
   nextSkipped: 'The next one is {{time}}.',
   followersWait_one: "{{jobs}} runs after it, so it won't start either.",

@@ -85,6 +85,7 @@ export default {
   effect_skips_starts: '不再自动启动',
   effect_awaits_trigger: '重新按触发方式启动',
   effect_starts: '启动新的运行',
+  effect_appends: '启动新的运行，在之前运行写入的行之后追加',
   effect_resumes: '从上次运行继续',
   nextSkipped: '下次运行原定于 {{time}}。',
   followersWait_other: '{{jobs}} 在它完成后运行，因此也不会启动。',
