@@ -99,7 +99,15 @@ export function Table<R>({ label, columns, rows, id, total, onView, sort = '', o
   )
 }
 
-function Head<R>({ column: { id, title, untitled, head, className, width, sort: sorts }, sort, onSort }: { column: Column<R>; sort: string; onSort?: (sort: string) => void }) {
+function Head<R>({
+  column: { id, title, untitled, head, className, width, sort: sorts },
+  sort,
+  onSort,
+}: {
+  column: Column<R>
+  sort: string
+  onSort?: (sort: string) => void
+}) {
   const down = sort === `-${id}`
   const sorted = sort === id || down
   const Icon = down ? ChevronUpIcon : ChevronDownIcon

@@ -20,7 +20,10 @@ function offered(query: string, asked?: boolean) {
   const text = query.replace('|', '')
   const offer = complete(text, at, schema, asked)
   const typed = text.slice(offer?.from, at).toLowerCase()
-  return offer?.options.filter(o => o.label.toLowerCase().startsWith(typed)).sort((a, b) => b.boost - a.boost).map(o => o.apply ?? o.label)
+  return offer?.options
+    .filter(o => o.label.toLowerCase().startsWith(typed))
+    .sort((a, b) => b.boost - a.boost)
+    .map(o => o.apply ?? o.label)
 }
 
 test('views follow FROM and JOIN, and a comma between them', () => {
@@ -53,7 +56,8 @@ test('functions get their parenthesis', () => {
 })
 
 test('nothing is offered in strings, comments and numbers, nor where any word could follow', () => {
-  for (const query of ["SELECT 'sta|", "SELECT 'sta|' FROM job_runs", '-- sta|', '/* sta| */', 'LIMIT 10|', 'SELECT |', 'SELECT 1 AS sta| FROM job_runs']) expect(offered(query), query).toBeUndefined()
+  for (const query of ["SELECT 'sta|", "SELECT 'sta|' FROM job_runs", '-- sta|', '/* sta| */', 'LIMIT 10|', 'SELECT |', 'SELECT 1 AS sta| FROM job_runs'])
+    expect(offered(query), query).toBeUndefined()
   expect(offered('SELECT | FROM nodes', true)?.slice(0, 2)).toEqual(['node_id', 'http_addr'])
 })
 
