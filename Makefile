@@ -165,7 +165,7 @@ console-bench: browser-ready ## the web console's figures in web/docs/performanc
 	$(BROWSER) $(CONSOLE) bench
 
 quick-start-images: browser-ready ## take the screenshots of the manual again
-	$(BROWSER) SEIKAN_SHOTS=$(CURDIR)/web/docs/images $(CONSOLE) walk newjob
+	$(BROWSER) export SEIKAN_SHOTS=$(CURDIR)/web/docs/images; $(CONSOLE) walk && $(CONSOLE) browser-test newjob
 
 # Without a browser, the tests are skipped, in CI they fail.
 BROWSER = browser=$$(appliance/testbed/parts/browser.sh) || { [ -z "$$CI" ] && echo "SKIPPED $@: no Chromium" && exit; exit 1; }; eval "$$browser";
