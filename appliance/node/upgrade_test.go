@@ -72,13 +72,12 @@ func (c *testCluster) announce(s *Server, name string) {
 
 // masterAndOther returns the master and the index of another node.
 func (c *testCluster) masterAndOther() (*Server, int) {
-	for i, s := range c.nodes {
-		if s.Raft.IsLeader() {
-			return s, (i + 1) % len(c.nodes)
-		}
-	}
-	c.t.Fatal("there is no master")
-	return nil, 0
+	master := -1
+	wait.For(c.t, "a node is the master", func() bool { // a slow machine may be in an election
+		master = slices.IndexFunc(c.nodes, func(s *Server) bool { return s.Raft.IsLeader() })
+		return master >= 0
+	})
+	return c.nodes[master], (master + 1) % len(c.nodes)
 }
 
 // stopAndMiss stops a node and waits until another one sees it as offline.
