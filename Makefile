@@ -162,7 +162,7 @@ browser-test: browser-ready ## the web console in Chromium, with a real cluster 
 	$(BROWSER) $(CONSOLE) browser-test
 
 console-bench: browser-ready ## the web console's figures in web/docs/performance.md
-	$(BROWSER) $(CONSOLE) bench
+	$(BROWSER) $(CONSOLE) bench && SEIKAN_RELEASE_CHECK=1 $(CONSOLE) browser-test incidents
 
 quick-start-images: browser-ready ## take the screenshots of the manual again
 	$(BROWSER) export SEIKAN_SHOTS=$(CURDIR)/web/docs/images; $(CONSOLE) walk && $(CONSOLE) browser-test newjob

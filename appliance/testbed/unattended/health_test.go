@@ -60,6 +60,20 @@ var healthReaders = map[string]func(watchedNode) (int, error){
 		}
 		return len(failing), err
 	},
+	"Connections": func(n watchedNode) (failing int, _ error) {
+		var answer []struct {
+			Incidents []struct {
+				SameCause []string `json:"same_cause"`
+			}
+		}
+		err := n.getJSON("/connections", &answer)
+		for _, connection := range answer {
+			for _, incident := range connection.Incidents {
+				failing += 1 + len(incident.SameCause)
+			}
+		}
+		return failing, err
+	},
 	"the command line": linesOfCommand(`failing since`, "job", "saved"),
 	"SQL":              linesOfCommand(`^failing,`, "sql", "-o", "csv", "-c", "SELECT 'failing' AS s, job_key FROM saved_jobs WHERE is_failing = 1"),
 	"Prometheus":       linesOfMetrics(`^seikan_saved_job_failing\{.* 1$`),
@@ -148,8 +162,11 @@ func TestAllReadersCountTheSameFailingJobs(t *testing.T) {
 	}
 	saveJob := func(name, env string, flags ...string) {
 		save(t, n, fmt.Sprintf(`env { job.name = %q, job.retry.times = 0, %s }
-source { Http { url = "%s/%[1]s", format = json, poll_interval_millis = 200, schema { fields { id = int } } } }
-sink { LocalFile { path = "%[4]s/%[1]s", file_format_type = json } }`, name, env, server.URL, c.Dir), flags...)
+source { Http { connection = %[1]s, format = json, poll_interval_millis = 200, schema { fields { id = int } } } }
+sink { LocalFile { path = "%[3]s/%[1]s", file_format_type = json } }`, name, env, c.Dir), flags...)
+	}
+	for _, name := range []string{"orders", "prices", "stream", "well"} {
+		n.Run("seikan", "connection", "set", name, "-m", "cluster", "--type", "Http", "url="+server.URL+"/"+name)
 	}
 	n.Run("seikan", "alert", "rule", "set", "failed", "--kind", "failed")
 	for _, name := range []string{"orders", "prices", "stream"} {

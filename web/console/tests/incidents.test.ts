@@ -70,6 +70,7 @@ sink { Jdbc { connection = "${target.name}", table = "public.${job}", generate_s
   await click(dialog, `Run ${count} jobs`)
   for (const job of jobs) await expect.poll(() => target.query(`SELECT count(*) FROM ${job}`)).toBe('2')
   expect(clicks).toBeLessThanOrEqual(4)
+  console.log(`${clicks} clicks to the corrected connection and its ${count} jobs running`)
 
   await expect.poll(failedJobs).toEqual([paused])
   await visit(page, `/connections?q=${name}`)

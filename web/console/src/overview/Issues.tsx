@@ -1,5 +1,5 @@
 import { CircleAlertIcon, DatabaseIcon, GaugeIcon, type LucideIcon, OctagonXIcon, ServerOffIcon, TriangleAlertIcon, UnplugIcon } from 'lucide-react'
-import { lazy, Suspense, useState } from 'react'
+import { lazy, Suspense, useDeferredValue, useState } from 'react'
 import { Link } from 'react-router'
 
 import type { Issue, Node } from '../api/client'
@@ -52,6 +52,9 @@ export function Issues({ issues: first, more, all, nodes, now }: Props) {
   const [expanded, setExpanded] = useState(false)
   const [repair, setRepair] = useState<Repair>()
   const issues = expanded ? [...first, ...more] : first
+  // The rows load their code in a deferred render, because React shows a fallback for at least 300 ms.
+  const hasRows = useDeferredValue(issues.length > 0, false)
+  const placeholder = issues.length > 0 && <span className="bone block" style={{ height: 64 * issues.length }} />
   const names = namesOf(nodes)
   const row = (issue: Issue) => {
     const { incident } = issue
@@ -61,13 +64,15 @@ export function Issues({ issues: first, more, all, nodes, now }: Props) {
   }
   return (
     <>
-      {issues.length > 0 && (
-        <Suspense fallback={<span className="bone block" style={{ height: 64 * issues.length }} />}>
+      <Suspense fallback={placeholder}>
+        {hasRows && issues.length > 0 ? (
           <ul className="needs" aria-label={t('attention')}>
             {issues.map(row)}
           </ul>
-        </Suspense>
-      )}
+        ) : (
+          placeholder
+        )}
+      </Suspense>
       {/* It outlasts the incident, whose jobs may succeed while it shows their results. */}
       <Suspense>{repair && <RepairDialogs repair={repair} close={() => setRepair(undefined)} />}</Suspense>
       {more.length > 0 && (
