@@ -15,7 +15,9 @@ const open = useBrowser()
 /** Starts a webhook, and returns its URL and the titles of the messages that it has received. */
 async function webhook() {
   const titles: string[] = []
-  const server = createServer((request, response) => void text(request).then(body => response.end(`${titles.push((JSON.parse(body) as { title: string }).title)}`)))
+  const server = createServer(
+    (request, response) => void text(request).then(body => response.end(`${titles.push((JSON.parse(body) as { title: string }).title)}`)),
+  )
   await new Promise<void>(done => server.listen(0, '127.0.0.1', done))
   onTestFinished(() => void server.close())
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/hook`, titles }
@@ -45,8 +47,10 @@ test.each(languages)('a scheduled job fails, alerts, and is fixed through its fi
   const name = `nightly-${language}`
   const path = `${inject('cluster').dir}/${name}`
   writeFileSync(`${path}.csv`, 'id\n1\n')
-  for (const table of ['other', 'sales']) execFileSync(program, ['copy', `${path}.csv`, `sqlite:${path}-${table}.db/${table}`], { env: { SEIKAN_STATE_DIR: path }, stdio: 'pipe' })
-  const file = (table: string) => `env { job.name = "${name}" }\nsource { Jdbc { connection = "${name}", query = "SELECT id FROM ${table}" } }\nsink { Console {} }`
+  for (const table of ['other', 'sales'])
+    execFileSync(program, ['copy', `${path}.csv`, `sqlite:${path}-${table}.db/${table}`], { env: { SEIKAN_STATE_DIR: path }, stdio: 'pipe' })
+  const file = (table: string) =>
+    `env { job.name = "${name}" }\nsource { Jdbc { connection = "${name}", query = "SELECT id FROM ${table}" } }\nsink { Console {} }`
 
   const hook = await webhook()
   await visit(page, '/alerts')
@@ -96,7 +100,7 @@ test.each(languages)('a scheduled job fails, alerts, and is fixed through its fi
   await click(name)
   await field(connections.file).fill(`${path}-sales.db`)
   await confirm(connections.save)
-  await confirm(connections.rerun)
+  await confirm(language === 'en' ? 'Run job' : '运行 1 个作业')
   await expect.poll(() => hook.titles).toContain(`[Seikan] Resolved: Job ${name} works again`)
 
   await visit(page, '/jobs')
@@ -105,6 +109,6 @@ test.each(languages)('a scheduled job fails, alerts, and is fixed through its fi
   const row = page.getByRole('row', { name })
   await row.getByText('0 2 29 2 *').waitFor()
   await row.getByRole('switch').click()
-  await row.getByText(saved.paused!).waitFor()
+  await row.getByText(saved.paused!, { exact: true }).waitFor()
   expect(errors).toEqual([])
 })
