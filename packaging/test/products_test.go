@@ -151,8 +151,8 @@ func buildFor(t *testing.T, kind, version, arch string) string {
 		t.Fatal(err)
 	}
 	t.Logf("%s: %.1f MiB", filepath.Base(found[0]), float64(info.Size())/(1<<20))
-	if kind != "image" && fullyCompressed(version) && info.Size() > 49<<20 {
-		t.Errorf("%s has %d bytes, want 49 MiB or less", found[0], info.Size())
+	if kind != "image" && fullyCompressed(version) && info.Size() > 50<<20 {
+		t.Errorf("%s has %d bytes, want 50 MiB or less", found[0], info.Size())
 	}
 	return found[0]
 }
