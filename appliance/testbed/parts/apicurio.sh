@@ -11,7 +11,7 @@ unpack() {
   [ ! -e "$HOME_DIR/.ok" ] || return 0
   say "maven: apicurio-registry-app $V"
   rm -rf "$HOME_DIR"; mkdir -p "$HOME_DIR"
-  mvn -q -B -ntp dependency:copy -Dartifact="io.apicurio:apicurio-registry-app:$V:tar.gz:all" -DoutputDirectory="$HOME_DIR" </dev/null >"$HOME_DIR/mvn.log" 2>&1 ||
+  maven dependency:copy -Dartifact="io.apicurio:apicurio-registry-app:$V:tar.gz:all" -DoutputDirectory="$HOME_DIR" </dev/null >"$HOME_DIR/mvn.log" 2>&1 ||
     { tail -20 "$HOME_DIR/mvn.log" >&2; die "maven failed"; }
   tar -xzf "$HOME_DIR"/*.tar.gz -C "$HOME_DIR" && rm "$HOME_DIR"/*.tar.gz
   touch "$HOME_DIR/.ok"
