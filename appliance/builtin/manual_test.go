@@ -38,10 +38,10 @@ func inTable(section string, s *option.Spec) bool {
 
 func TestTheManualSaysOfEachSourceHowItContinues(t *testing.T) {
 	t.Parallel()
-	section := manualSection(t, "reference/limits/files.md", "Kinds of source")
+	section := manualSection(t, "guarantees.md", "Kinds of source")
 	for _, s := range plugin.Specs("source") {
 		if !inTable(section, s) {
-			t.Errorf("reference/limits/files.md: the table of sources lacks %s", s.Name)
+			t.Errorf("guarantees.md: the table of sources lacks %s", s.Name)
 		}
 	}
 }

@@ -111,7 +111,7 @@ func TestReferencePagesAreUpToDate(t *testing.T) {
 		}
 	}
 	for name := range got {
-		if _, ok := want[name]; !ok && !strings.HasPrefix(name, "limits/") { // those are written by hand
+		if _, ok := want[name]; !ok {
 			t.Errorf("web/docs/reference/%s describes nothing in this build", name)
 		}
 	}

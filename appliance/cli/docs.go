@@ -87,7 +87,7 @@ func indexPage() string {
 	b.WriteString(generated + `
 # Reference
 
-Apart from "Limits and formats", these pages are generated from the code of this version.
+These pages are generated from the code of this version.
 
 | Page | What it lists |
 |---|---|
@@ -109,11 +109,6 @@ Apart from "Limits and formats", these pages are generated from the code of this
 | [Deviations from SeaTunnel's output](deviations.md) | Where a job file gives other output than in SeaTunnel |
 | [Difference codes](difference-codes.md) | Every kind of difference in a [run report](../report.md) |
 | [Configuration](configuration.md) | Every key of ` + "`seatunnel.yaml`, `hazelcast.yaml`" + ` and the other files that a node reads |
-| [Limits and formats: files](limits/files.md) | Details of reading and writing files |
-| [Limits and formats: databases](limits/databases.md) | Details of database copies and change data capture |
-| [Limits and formats: connectors](limits/connectors.md) | Details of individual systems |
-| [Limits and formats: automation](limits/automation.md) | Details of job files, schedules and alerts |
-| [Limits and formats: servers](limits/servers.md) | Details of nodes and clusters |
 
 The tables below have the connectors and transforms of this build; ` + "`seikan connectors NAME`" + ` prints the same. Every plugin also takes
 ` + "`plugin_output` (formerly `result_table_name`), `plugin_input` (formerly `source_table_name`) and `parallelism`" + `: see

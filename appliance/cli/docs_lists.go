@@ -18,7 +18,7 @@ var exitMeanings = []struct {
 	{exitUsage, "The command line is invalid, or `doctor` found problems."},
 	{exitConfig, "The job file or configuration is invalid, or `check` found that a run would fail."},
 	{exitNotFound, "The job, node or plugin is unknown."},
-	{exitCanceled, "The job was canceled or stopped by SIGTERM. In [the forms for scripts](../orchestrate.md#exit-codes), also a savepoint."},
+	{exitCanceled, "The job was canceled or stopped by SIGTERM. In [the forms for scripts](../orchestrate.md#forms-for-scripts), also a savepoint."},
 	{exitRunning, "The job is already running, so it was not started again, as with `run --restore last`."},
 	{exitUnreachable, "In the forms for scripts: the cluster is unreachable."},
 	{exitRefused, "In the forms for scripts: the request is refused."},

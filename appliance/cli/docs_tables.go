@@ -25,7 +25,7 @@ func matrixPage() string {
 	}
 	var b strings.Builder
 	b.WriteString(generated + "\n# Connector matrix\n\nThe [connector guides](../connectors/README.md) cover setup and list the servers used in tests. " +
-		"Exactly-once delivery\nalso depends on the source and on the job's privileges; see [delivery guarantees](../how-seikan-works.md#delivery-guarantees).\n\n" +
+		"Exactly-once delivery\nalso depends on the source and on the job's privileges; see [delivery guarantees](../guarantees.md).\n\n" +
 		"| Connector | Source | Sink | Sink guarantee |\n|---|---|---|---|\n")
 	for _, name := range slices.Sorted(maps.Keys(rows)) {
 		r := rows[name]
@@ -53,7 +53,7 @@ func guaranteesSection() string {
 		}
 	}
 	var b strings.Builder
-	b.WriteString("\n## Guarantees\n\nThe guarantee of a job depends on its sink and on [how its source continues](../how-seikan-works.md#delivery-guarantees) after a failure. " +
+	b.WriteString("\n## Guarantees\n\nThe guarantee of a job depends on its sink and on [how its source continues](../guarantees.md#kinds-of-source) after a failure. " +
 		"The table shows the best case;\n`seikan check` also considers the tables and privileges of a job.\n\n" +
 		"| Sink | Replayable source | Resumable source | Rereading source |\n|---|---|---|---|\n")
 	for _, end := range ends {

@@ -6,5 +6,5 @@ import "embed"
 // Files holds the pages and their pictures. The reference pages of plugins are left out, because the console makes them from the
 // same descriptions.
 //
-//go:embed *.md */*.md reference/limits/*.md images
+//go:embed *.md */*.md images
 var Files embed.FS

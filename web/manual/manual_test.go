@@ -69,7 +69,7 @@ func TestQuestionsLeadToTheirSection(t *testing.T) {
 		"variables":                     "job-files#variables",
 		"rejected rows":                 "job-files#rejected-rows",
 		"restorable-days":               "monitoring#history-retention",
-		"exit codes":                    "orchestrate#exit-codes",
+		"exit codes":                    "exit-codes#exit-codes",
 		"API tokens":                    "access#api-tokens",
 		"怎么安装":                          "install#install",
 		"脏数据":                           "job-files#rejected-rows",

@@ -27,6 +27,10 @@ func TestKeywordsLeadToAUsefulSection(t *testing.T) {
 		"preview schema":            "load-files#preview",
 		"split output by rows":      "export#split",
 		"telemetry":                 "install#telemetry",
+
+		"postgresql tls ca certificate": "connectors-jdbc#tls",
+		"column added to source table":  "schema-changes#a-column-is-added",
+		"known issues":                  "known-issues#known-issues",
 	} {
 		found := Search(question, 1)
 		if len(found) == 0 {
