@@ -16,6 +16,9 @@ import (
 type decoder interface {
 	// decode takes a text, or nil for null. It returns false if it has not taken it.
 	decode(text []byte) bool
+	// decodeRun takes the values at some positions in rows that measureRow has accepted, and moves each position to the next value.
+	// It may stop before any value, and returns how many it has taken.
+	decodeRun(data []byte, at []uint32) int
 	// flush moves the collected values to the column's builder. It must precede each call of the appender.
 	flush()
 	// build returns the values of the builder and the collected ones, and starts a new column.
@@ -38,13 +41,13 @@ func (d family) decoder(c record.Column, f form, builder array.Builder) decoder 
 func integerDecoder(t record.Type, builder array.Builder) decoder {
 	switch b := builder.(type) {
 	case *array.Int64Builder:
-		return newFixed(b, textvalue.ParseInt)
+		return newFixed(b, parseInteger[int64])
 	case *array.Int32Builder:
-		return newFixed(b, parseNarrow[int32])
+		return newFixed(b, parseInteger[int32])
 	case *array.Int16Builder:
-		return newFixed(b, parseNarrow[int16])
+		return newFixed(b, parseInteger[int16])
 	case *array.Int8Builder:
-		return newFixed(b, parseNarrow[int8])
+		return newFixed(b, parseInteger[int8])
 	case *array.Decimal128Builder:
 		return newFixed(b, func(text []byte) (decimal128.Num, bool) {
 			n, ok := textvalue.ParseInt(text)
@@ -52,11 +55,6 @@ func integerDecoder(t record.Type, builder array.Builder) decoder {
 		})
 	}
 	return noDecoder{builder}
-}
-
-func parseNarrow[T int8 | int16 | int32](text []byte) (T, bool) {
-	n, ok := textvalue.ParseInt(text)
-	return T(n), ok && int64(T(n)) == n
 }
 
 func doubleDecoder(builder array.Builder) decoder {
@@ -80,8 +78,7 @@ func (d family) textDecoder(c record.Column, builder array.Builder) decoder {
 	case *array.BinaryBuilder:
 		return &variableDecoder{into: b, column: column{builder: b}}
 	case *array.Decimal128Builder:
-		precision, scale := c.Type.Precision, c.Type.Scale
-		return newFixed(b, func(text []byte) (decimal128.Num, bool) { return textvalue.ParseDecimal(text, precision, scale) })
+		return newFixed(b, decimalParser(c.Type.Precision, c.Type.Scale))
 	case *array.Date32Builder:
 		return newFixed(b, parseDate)
 	case *array.Time64Builder:
@@ -122,6 +119,7 @@ func (d family) timestampParser(c record.Column) func(text []byte) (arrow.Timest
 // differs from that of the column.
 type noDecoder struct{ builder array.Builder }
 
-func (noDecoder) decode([]byte) bool   { return false }
-func (noDecoder) flush()               {}
-func (d noDecoder) build() arrow.Array { return d.builder.NewArray() }
+func (noDecoder) decode([]byte) bool             { return false }
+func (noDecoder) decodeRun([]byte, []uint32) int { return 0 }
+func (noDecoder) flush()                         {}
+func (d noDecoder) build() arrow.Array           { return d.builder.NewArray() }

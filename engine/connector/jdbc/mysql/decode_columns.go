@@ -73,11 +73,36 @@ func (d *fixedDecoder[T]) decode(text []byte) bool {
 	} else if value, ok = d.parse(text); !ok {
 		return false
 	}
+	d.begin()
+	d.values = append(d.values, value)
+	return true
+}
+
+func (d *fixedDecoder[T]) begin() {
 	if d.values == nil {
 		d.values = blocks.Unzeroed[T](d.lastRows)
 	}
-	d.values = append(d.values, value)
-	return true
+}
+
+func (d *fixedDecoder[T]) decodeRun(data []byte, at []uint32) (done int) {
+	d.begin()
+	before := len(d.values)
+	d.values = slices.Grow(d.values, len(at))
+	out := d.values[before : before+len(at)]
+	for ; done < len(at); done++ {
+		from, to, isNull := spanAt(data, at[done])
+		var value T
+		var ok bool
+		if isNull {
+			d.nulls = append(d.nulls, int32(before+done))
+		} else if value, ok = d.parse(data[from:to]); !ok {
+			break
+		}
+		out[done] = value
+		at[done] = to
+	}
+	d.values = d.values[:before+done]
+	return done
 }
 
 func (d *fixedDecoder[T]) flush() {
@@ -123,10 +148,7 @@ func (d *variableDecoder) decode(text []byte) bool {
 	if d.isUTF8 && !utf8.Valid(text) {
 		return false
 	}
-	if d.offsets == nil {
-		d.offsets = append(blocks.Unzeroed[int32](d.lastRows+1), 0)
-		d.data = blocks.Unzeroed[byte](min(d.lastBytes+d.lastBytes/16, maxTextHint))
-	}
+	d.begin()
 	if text == nil {
 		d.nulls = append(d.nulls, int32(len(d.offsets)-1))
 	}
@@ -136,6 +158,44 @@ func (d *variableDecoder) decode(text []byte) bool {
 	d.data = append(d.data, text...)
 	d.offsets = append(d.offsets, int32(len(d.data)))
 	return true
+}
+
+func (d *variableDecoder) begin() {
+	if d.offsets == nil {
+		d.offsets = append(blocks.Unzeroed[int32](d.lastRows+1), 0)
+		d.data = blocks.Unzeroed[byte](min(d.lastBytes+d.lastBytes/16, maxTextHint))
+	}
+}
+
+// decodeRun takes all values or none. Texts are valid UTF-8 if they are so together, and none begins within a character.
+func (d *variableDecoder) decodeRun(data []byte, at []uint32) int {
+	if d.trims {
+		return 0
+	}
+	d.begin()
+	var next [blockRows]uint32
+	all, nulls := d.data, d.nulls
+	before := len(d.offsets)
+	d.offsets = slices.Grow(d.offsets, len(at))
+	ends := d.offsets[before : before+len(at)]
+	for row := range at {
+		from, to, isNull := spanAt(data, at[row])
+		switch {
+		case isNull:
+			nulls = append(nulls, int32(before-1+row))
+		case from < to && !utf8.RuneStart(data[from]) && d.isUTF8:
+			return 0
+		}
+		all = blocks.Append(all, data, int(from), int(to))
+		ends[row] = int32(len(all))
+		next[row] = to
+	}
+	if d.isUTF8 && !utf8.Valid(all[len(d.data):]) {
+		return 0
+	}
+	d.data, d.nulls = all, nulls
+	d.offsets = d.offsets[:before+len(at)]
+	return copy(at, next[:])
 }
 
 func (d *variableDecoder) flush() {

@@ -25,7 +25,7 @@ func TestTheDriverHasTheReviewedVersion(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !bytes.Contains(module, []byte("\tgithub.com/go-sql-driver/mysql v1.11.0\n")) {
-		t.Fatal("compare readRowPacket and form.value in text_rows.go with the new driver's readRowPacket and textRows.Next, then update this test")
+		t.Fatal("compare text_rows.go and scan with the new driver's buffer, readPacket, readRowPacket and textRows.Next, then update this test")
 	}
 }
 
@@ -93,7 +93,7 @@ func decodedColumns() []record.Column {
 	stamp.Source = "timestamp(6)"
 	instant.Verbatim = true
 	span.Source = "time(3)"
-	columns := []record.Column{stamp, instant, span, {Type: record.DecimalOf(20, 0)}, {Type: record.DecimalOf(4, 2)}}
+	columns := []record.Column{stamp, instant, span, {Type: record.DecimalOf(20, 0)}, {Type: record.DecimalOf(4, 2)}, {Type: record.DecimalOf(20, 4)}}
 	for _, kind := range []record.Kind{
 		record.Boolean, record.TinyInt, record.SmallInt, record.Int, record.BigInt, record.Float, record.Double,
 		record.String, record.Bytes, record.Date, record.Time, record.Timestamp,
@@ -111,9 +111,10 @@ func readerOf(t *testing.T, d family, c record.Column, f form, decodes bool) *my
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &mysqlReader{schema: schema, layout: into.Schema(), appenders: appenders, forms: []form{f}, decoders: []decoder{noDecoder{into.Field(0)}}}
-	if decodes {
-		r.decoders[0] = d.decoder(c, f, into.Field(0))
+	r := &mysqlReader{schema: schema, layout: into.Schema(), appenders: appenders, forms: []form{f}}
+	r.prepare(d, into)
+	if !decodes {
+		r.decoders[0] = noDecoder{into.Field(0)}
 	}
 	return r
 }
@@ -122,6 +123,7 @@ func readerOf(t *testing.T, d family, c record.Column, f form, decodes bool) *my
 var usualAndOddValues = []string{
 	"NULL|0|1|2|NULL|-128|128|007|32768|2147483648|-9223372036854775808|18446744073709551615|NULL|5",
 	"1.50|NULL|100.00|0.001|-0|1e39|1.7976931348623157e308|1e999|1.2345678",
+	"12345678|123456789|1234567890123456|12345678901234567|1234567a|a12345678|1:|/1|99.99|9.9|.99|1.5x|-1.50|+1.50|12345678.1234|123456789.1234",
 	"a|NULL||é|\xff|NULL|b|c|d|e|f|g|h|NULL",
 	"2026-01-02|NULL|0000-00-00|2026-02-00|2021-02-30|1969-12-31|NULL",
 	"2026-03-08 07:00:00.000006|NULL|0000-00-00 00:00:00|1969-12-31 23:59:59.5|23:59:59.500|24:00:00|-01:00:00.000",

@@ -33,6 +33,12 @@ type mysqlReader struct {
 	added     int // rows since the last batch
 	decoders  []decoder
 	appenders []func(driver.Value) error
+	counted   []uint8 // for each column of the result, 1 if the length of its text adds to the size of a row
+
+	// Buffers of AddRun.
+	starts    []uint32 // of each row
+	positions []uint32 // of the next value in each row of a block
+	earlier   [][]byte // the texts of a row
 }
 
 func (d family) ReadRows(ctx context.Context, conn *sql.Conn, statement string, args []any, schema *record.Schema, into *array.RecordBuilder) (dialect.RowReader, error) {
@@ -52,15 +58,24 @@ func (d family) ReadRows(ctx context.Context, conn *sql.Conn, statement string, 
 	for i := range r.rows.Columns() {
 		r.forms = append(r.forms, formOf(r.rows.ColumnTypeDatabaseTypeName(i)))
 	}
+	r.prepare(d, into)
+	return r, nil
+}
+
+// prepare sets what follows from the forms of the result.
+func (r *mysqlReader) prepare(d family, into *array.RecordBuilder) {
 	r.texts = make([][]byte, len(r.forms))
-	for i, c := range schema.Columns {
+	r.counted = make([]uint8, len(r.forms))
+	for i, c := range r.schema.Columns {
 		var f form
 		if i < len(r.forms) { // a statement without a result has no columns
 			f = r.forms[i]
+			if f == formText {
+				r.counted[i] = 1
+			}
 		}
 		r.decoders = append(r.decoders, d.decoder(c, f, into.Field(i)))
 	}
-	return r, nil
 }
 
 // start runs the statement.
@@ -89,26 +104,30 @@ func (r *mysqlReader) next() error {
 	return nil
 }
 
+// valueBytes is the size of each value, to which that of a text adds its length.
+const valueBytes = 8
+
 func (r *mysqlReader) Add() (size int, wrong error) {
 	r.added++
-	for i, decoder := range r.decoders {
-		text := r.texts[i]
-		if decoder.decode(text) {
-			if r.forms[i] == formText {
-				size += len(text)
-			}
-			continue
-		}
-		decoder.flush()
-		value := r.value(i)
-		if _, isText := value.([]byte); isText {
-			size += len(text)
-		}
-		if err := r.appenders[i](value); err != nil && wrong == nil {
-			wrong = advice.Errorf("column %s: %w", advice.Column(r.schema.Columns[i].Name), err)
+	for i := range r.decoders {
+		size += valueBytes + len(r.texts[i])*int(r.counted[i])
+		if err := r.addText(i, r.texts[i]); wrong == nil {
+			wrong = err
 		}
 	}
-	return size + 8*len(r.decoders), wrong
+	return size, wrong
+}
+
+// addText appends a value to a column.
+func (r *mysqlReader) addText(column int, text []byte) error {
+	if r.decoders[column].decode(text) {
+		return nil
+	}
+	r.decoders[column].flush()
+	if err := r.appenders[column](r.forms[column].value(text)); err != nil {
+		return advice.Errorf("column %s: %w", advice.Column(r.schema.Columns[column].Name), err)
+	}
+	return nil
 }
 
 func (r *mysqlReader) Batch() arrow.RecordBatch {

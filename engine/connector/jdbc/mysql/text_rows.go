@@ -28,16 +28,46 @@ func readRowPacket(rows unsafe.Pointer, binary bool) ([]byte, error)
 type textRows struct {
 	*killableRows
 	receiver unsafe.Pointer // of readRowPacket
+
+	// Fields of the driver's connection, which only the reader of the result uses until its end.
+	unread   *[]byte // what has arrived after the current row, decrypted
+	sequence *uint8  // the number of the next packet
 }
+
+// driverBuffer is the size of the driver's buffer during a result. It limits a run, and is large enough to bypass that of meteredConn.
+const driverBuffer = 2 * readSize
 
 func newTextRows(rows driver.Rows) (textRows, error) {
 	killable := rows.(*killableRows)
-	if v := reflect.ValueOf(killable.mysqlResult); v.Type().String() == "*mysql.textRows" {
-		if base := v.Elem().FieldByName("mysqlRows"); base.Kind() == reflect.Struct {
-			return textRows{killable, base.Addr().UnsafePointer()}, nil
-		}
+	v := reflect.ValueOf(killable.mysqlResult)
+	if v.Type().String() != "*mysql.textRows" {
+		return textRows{}, fmt.Errorf("the MySQL driver has rows of type %T", killable.mysqlResult)
 	}
-	return textRows{}, fmt.Errorf("the MySQL driver has rows of type %T", killable.mysqlResult)
+	base := v.Elem().FieldByName("mysqlRows")
+	out := textRows{killableRows: killable, receiver: base.Addr().UnsafePointer(), unread: new([]byte), sequence: new(uint8)}
+	conn := base.FieldByName("mc").Elem()
+	if !conn.IsValid() || conn.FieldByName("compress").Bool() { // no result, or no plain packets: there are no runs
+		return out, nil
+	}
+	buffer := conn.FieldByName("buf")
+	out.unread = fieldOf[[]byte](buffer, "buf")
+	out.sequence = fieldOf[uint8](conn, "sequence")
+	if spare := fieldOf[[]byte](buffer, "cachedBuf"); len(*spare) < driverBuffer {
+		*spare = make([]byte, driverBuffer) // the driver moves the unread bytes there before it reads more
+	}
+	return out, nil
+}
+
+// fieldOf returns the address of an unexported field. It panics unless the field has that type.
+func fieldOf[T any](owner reflect.Value, name string) *T {
+	field := owner.FieldByName(name)
+	return reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Interface().(*T)
+}
+
+// withhold drops whole packets from the beginning of unread. Their bytes stay valid until the next call of nextTexts.
+func (r textRows) withhold(bytes, packets int) {
+	*r.unread = (*r.unread)[bytes:]
+	*r.sequence += uint8(packets)
 }
 
 // nextTexts is Next without conversions. It sets a text for each column of the result, or nil for null.

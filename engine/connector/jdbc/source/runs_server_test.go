@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"strings"
 	"testing"
 
 	"seikan/engine/connector/jdbc/jdbctest"
@@ -65,20 +66,29 @@ func TestRunsYieldTheRowsRejectionsAndPositionsOfSingleRows(t *testing.T) {
 	t.Parallel()
 	const values = `i, CASE WHEN i > 20 THEN floor(sqrt(i)) END, CASE WHEN i % 37 < 2 THEN 'NaN' ELSE i / 4.0 END,
 		CASE WHEN i % 50 = 0 THEN 'infinity' ELSE date '2026-01-01' + i END, nullif(repeat('x', i % 40), 'x')`
+	const mysqlValues = `i, CASE WHEN i > 20 THEN floor(sqrt(i)) END, i / 4.0,
+		CASE WHEN i % 50 < 2 THEN '0000-00-00' ELSE date '2026-01-01' + INTERVAL i DAY END, nullif(repeat('é', i % 400), 'é')`
 	for key, options := range map[string]string{" PRIMARY KEY": "", "": ", partition_column = k"} {
-		db := jdbctest.PostgresDB(t, jdbctest.PostgresSeries("t", "id int"+key+", k int, n numeric(9,2), d date, s text", 1000, values)...)
-		want := readInBatches(t, db, options, 1)
-		if len(want.rejected) == 0 || len(want.rows)+len(want.rejected) != 1000 {
-			t.Fatalf("%d rows are read, and %d rejected", len(want.rows), len(want.rejected))
-		}
-		for _, batchRows := range []int{2, 7, 300} {
-			got := readInBatches(t, db, options, batchRows)
-			jdbctest.WantRows(t, got.rows, want.rows...)
-			jdbctest.WantRows(t, got.rejected, want.rejected...)
-			for rows, token := range got.positions {
-				if !reflect.DeepEqual(token, want.positions[rows]) {
-					t.Fatalf("batches of %d, after %d rows: got %+v, want %+v", batchRows, rows, token, want.positions[rows])
-				}
+		columns := "id int" + key + ", k int, n numeric(9,2), d date, s text"
+		compareRuns(t, jdbctest.PostgresDB(t, jdbctest.PostgresSeries("t", columns, 1000, values)...), options)
+		statements := jdbctest.MySQLSeries("t", columns, 1000, mysqlValues)
+		statements[1] = strings.Replace(statements[1], "INSERT", "INSERT IGNORE", 1)
+		compareRuns(t, jdbctest.MySQLDB(t, "mysql", statements...), options)
+	}
+}
+
+func compareRuns(t *testing.T, db, options string) {
+	want := readInBatches(t, db, options, 1)
+	if len(want.rejected) == 0 || len(want.rows)+len(want.rejected) != 1000 {
+		t.Fatalf("%d rows are read, and %d rejected", len(want.rows), len(want.rejected))
+	}
+	for _, batchRows := range []int{2, 7, 300} {
+		got := readInBatches(t, db, options, batchRows)
+		jdbctest.WantRows(t, got.rows, want.rows...)
+		jdbctest.WantRows(t, got.rejected, want.rejected...)
+		for rows, token := range got.positions {
+			if !reflect.DeepEqual(token, want.positions[rows]) {
+				t.Fatalf("batches of %d, after %d rows: got %+v, want %+v", batchRows, rows, token, want.positions[rows])
 			}
 		}
 	}
