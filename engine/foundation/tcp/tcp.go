@@ -25,7 +25,11 @@ func (d *Dialer) DialContext(ctx context.Context, network, address string) (net.
 	if err := socket.SetLinger(discardUnsent); err != nil {
 		return nil, errors.Join(err, socket.Close())
 	}
-	return &Conn{Conn: socket, socket: socket}, nil
+	raw, err := socket.SyscallConn()
+	if err != nil {
+		return nil, errors.Join(err, socket.Close())
+	}
+	return &Conn{Conn: socket, socket: socket, raw: raw, network: network}, nil
 }
 
 // The arguments of net.TCPConn.SetLinger.
@@ -38,6 +42,8 @@ const (
 type Conn struct {
 	net.Conn // not the socket itself, whose ReadFrom and WriteTo would bypass Read and Write
 	socket   *net.TCPConn
+	raw      syscall.RawConn
+	network  string
 	calls    atomic.Int32 // in progress
 	failed   atomic.Bool  // a call has failed, and nothing was read since
 }
@@ -46,7 +52,7 @@ type Conn struct {
 func (c *Conn) Read(p []byte) (int, error) {
 	c.calls.Add(1)
 	defer c.calls.Add(-1)
-	n, err := c.socket.Read(p)
+	n, err := c.read(p)
 	c.failed.Store(err != nil)
 	return n, err
 }
@@ -55,7 +61,7 @@ func (c *Conn) Read(p []byte) (int, error) {
 func (c *Conn) Write(p []byte) (int, error) {
 	c.calls.Add(1)
 	defer c.calls.Add(-1)
-	n, err := c.socket.Write(p)
+	n, err := c.write(p)
 	if err != nil {
 		c.failed.Store(true)
 	}
@@ -75,7 +81,18 @@ func (c *Conn) Close() error {
 func (c *Conn) Abort() error { return c.socket.Close() }
 
 // SyscallConn implements syscall.Conn, by which drivers check an idle connection.
-func (c *Conn) SyscallConn() (syscall.RawConn, error) { return c.socket.SyscallConn() }
+func (c *Conn) SyscallConn() (syscall.RawConn, error) { return c.raw, nil }
+
+// SetLowWaterMark sets how many bytes must have arrived at a socket before the kernel reports them.
+func SetLowWaterMark(socket syscall.Conn, bytes int32) error {
+	raw, err := socket.SyscallConn()
+	if err != nil {
+		return err
+	}
+	var refused error
+	err = raw.Control(func(fd uintptr) { refused = setOption(fd, syscall.SO_RCVLOWAT, bytes) })
+	return errors.Join(err, refused)
+}
 
 // Secure makes the TLS handshake on a connection to address, and closes the connection if that fails. A nil config means no TLS.
 func Secure(ctx context.Context, conn net.Conn, address string, config *tls.Config) (net.Conn, error) {
