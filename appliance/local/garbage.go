@@ -23,7 +23,7 @@ type pacing struct {
 }
 
 var (
-	batchPacing     = pacing{smallHeap: 64 << 20, interval: 200 * time.Millisecond}
+	batchPacing     = pacing{smallHeap: 64 << 20, interval: 500 * time.Millisecond}
 	streamingPacing = pacing{smallHeap: 88 << 20, interval: 100 * time.Millisecond}
 )
 
