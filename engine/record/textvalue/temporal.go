@@ -67,20 +67,15 @@ func civil(century, rest, month, day uint) (int32, bool) {
 		return 0, false
 	}
 	year := century*100 + rest
-	if day > daysIn[month] || (month == 2 && day == 29 && !leap(year)) {
+	// No branch depends on the month alone, which the processor could not predict.
+	isLeapDay := month*100+day == 229
+	if day > daysIn[month] || (isLeapDay && !leap(year)) {
 		return 0, false
 	}
-	if month <= 2 {
-		year += 399 // one year less, plus 400 to stay positive
-		month += 9
-	} else {
-		year += 400
-		month -= 3
-	}
-	era, yoe := year/400, year%400
-	doy := (153*month+2)/5 + day - 1
-	doe := yoe*365 + yoe/4 - yoe/100 + doy
-	return int32(era*146097+doe) - 719468 - 146097, true
+	sinceMarch := (month + 9) % 12
+	year += 400 - sinceMarch/10 // January and February end the year before; 400 keeps it positive
+	doy := (153*sinceMarch+2)/5 + day - 1
+	return int32(year*365+year/4-year/100+year/400+doy) - 719468 - 146097, true
 }
 
 func leap(year uint) bool { return year%4 == 0 && (year%100 != 0 || year%400 == 0) }
