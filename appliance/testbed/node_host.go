@@ -1,12 +1,8 @@
 package testbed
 
 import (
-	"crypto/rand"
-	"fmt"
 	"io"
 	"net"
-	"os"
-	"path/filepath"
 )
 
 // Reach lets an isolated node connect to a server on the test's loopback interface, at the same address.
@@ -52,17 +48,11 @@ func relay(client net.Conn, source net.IP, addr string) {
 func (n *Node) LimitCPU(processors float64) {
 	c := n.cluster
 	c.t.Helper()
-	const period = 100_000 // microseconds, the kernel's default
-	root, file := "/sys/fs/cgroup", "cpu.max"
-	if _, err := os.Stat("/sys/fs/cgroup/cpu/cpu.cfs_quota_us"); err == nil { // version 1
-		root, file = "/sys/fs/cgroup/cpu", "cpu.cfs_quota_us"
-	}
-	group := filepath.Join(root, "seikan-testbed-"+rand.Text())
-	c.check(os.Mkdir(group, 0o755))
+	group, err := NewControlGroup(processors, 0)
+	c.check(err)
 	c.t.Cleanup(func() {
 		n.reap()
-		c.check(os.Remove(group))
+		c.check(group.Remove())
 	})
-	c.check(os.WriteFile(filepath.Join(group, file), fmt.Append(nil, int(processors*period)), 0o644))
-	c.check(os.WriteFile(filepath.Join(group, "cgroup.procs"), fmt.Append(nil, n.PID()), 0o644))
+	c.check(group.Add(n.PID()))
 }

@@ -20,7 +20,7 @@ import (
 	"seikan/appliance/testbed/parts"
 )
 
-// group is a set of measurements with servers of its own.
+// group is a set of measurements with servers of its own, unless it shares them.
 type group struct {
 	name    string
 	measure func(*bench) error
@@ -30,12 +30,15 @@ type group struct {
 	charted    bool // its bars are in the chart
 	long       bool // its time limit is higher
 	noDuel     bool // -against leaves it out
+	shares     bool // it leaves its servers and their data to the next group, if that shares the same servers
 }
 
 // groups run in this order: first those with targets, then the others.
 var groups = []group{
 	{name: "start", measure: (*bench).start},
 	{name: "peers", measure: (*bench).peers, servers: []string{"postgres", "mariadb"}, charted: true},
+	{name: "apitap", measure: (*bench).apitap, servers: apitapServers, long: true, shares: true},
+	{name: "apitap-limited", measure: (*bench).apitapLimited, servers: apitapServers, long: true, shares: true},
 	{name: "floor", measure: (*bench).floor, servers: []string{"postgres"}},
 	{name: "mydumper", measure: (*bench).mydumper, servers: []string{"mariadb"}, charted: true},
 	{name: "distance", measure: (*bench).distance, servers: []string{"postgres", "toxiproxy"}},
@@ -182,6 +185,8 @@ func (b bench) run(chosen []group) (err error) {
 		return err
 	}
 	fmt.Print(all.Heading)
+	var servers groupServers
+	defer func() { err = errors.Join(err, servers.close()) }()
 	var failed []string
 	for _, g := range chosen {
 		if b.ctx.Err() != nil {
@@ -194,7 +199,7 @@ func (b bench) run(chosen []group) (err error) {
 		}
 		began := time.Now()
 		b.result = &result{Figures: map[string]string{}, Growth: map[string]string{}}
-		if err := b.runGroup(g); err != nil {
+		if err := b.runGroup(g, &servers); err != nil {
 			fmt.Fprintf(os.Stderr, "bench: %s failed: %v\n", g.name, err)
 			b.result.Failure = err.Error()
 			failed = append(failed, g.name)
@@ -213,13 +218,41 @@ func (b bench) run(chosen []group) (err error) {
 	return b.ctx.Err()
 }
 
-// runGroup gives a group its servers and an empty directory, and removes both afterwards. A group that fails keeps its directory.
-func (b bench) runGroup(g group) (err error) {
+// groupServers are the servers of the present group, or those that the last one has left.
+type groupServers struct {
+	running *parts.Supervisor // or nil
+	names   []string
+}
+
+// reserve returns the servers of a group, which are new unless it shares them.
+func (s *groupServers) reserve(g group) (_ *parts.Supervisor, err error) {
+	if s.running != nil && g.shares && slices.Equal(s.names, g.servers) {
+		return s.running, nil
+	}
+	if err := s.close(); err != nil {
+		return nil, err
+	}
 	var settings []string
 	if !g.disposable {
 		settings = []string{"PARTS_DISPOSABLE="}
 	}
-	servers, err := parts.NewSupervisor(g.servers, settings...)
+	s.names = g.servers
+	s.running, err = parts.NewSupervisor(g.servers, settings...)
+	return s.running, err
+}
+
+func (s *groupServers) close() error {
+	if s.running == nil {
+		return nil
+	}
+	defer func() { s.running = nil }()
+	return s.running.Close()
+}
+
+// runGroup gives a group its servers and an empty directory, and removes both afterwards. A group that fails keeps its directory,
+// and shares no servers.
+func (b bench) runGroup(g group, all *groupServers) (err error) {
+	servers, err := all.reserve(g)
 	if err != nil {
 		return err
 	}
@@ -228,7 +261,10 @@ func (b bench) runGroup(g group) (err error) {
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
 		}
-		if err = errors.Join(err, servers.Close()); err == nil {
+		if err != nil || !g.shares {
+			err = errors.Join(err, all.close())
+		}
+		if err == nil {
 			err = os.RemoveAll(b.dir)
 		}
 	}()

@@ -21,7 +21,10 @@ import (
 // patience limits every command and every wait, so that one that hangs does not stop the other groups.
 const patience = 3 * time.Minute
 
-var errTooSlow = errors.New("stopped at the time limit")
+var (
+	errTooSlow = errors.New("stopped at the time limit")
+	errEnded   = errors.New("the process has ended")
+)
 
 // cost is the resource usage of a process.
 type cost struct {
@@ -94,6 +97,11 @@ func (b *bench) patience() time.Duration { return time.Duration(float64(patience
 
 // within runs a command, or kills it with its children at a time limit and returns errTooSlow.
 func (b *bench) within(limit time.Duration, name string, args ...string) (cost, error) {
+	return b.recorded(new(bytes.Buffer), limit, name, args...)
+}
+
+// recorded is within, and leaves what the command has printed in out.
+func (b *bench) recorded(out *bytes.Buffer, limit time.Duration, name string, args ...string) (cost, error) {
 	// A child's peak memory starts at the peak of its parent.
 	debug.FreeOSMemory()
 	if err := resetPeak(os.Getpid()); err != nil {
@@ -102,8 +110,7 @@ func (b *bench) within(limit time.Duration, name string, args ...string) (cost, 
 	ctx, cancel := context.WithTimeoutCause(b.ctx, limit, errTooSlow)
 	defer cancel()
 	c := b.command(ctx, name, args...)
-	var out bytes.Buffer
-	c.Stdout, c.Stderr = &out, &out
+	c.Stdout, c.Stderr = out, out
 	began := time.Now()
 	if err := c.Start(); err != nil {
 		return cost{}, err
@@ -163,6 +170,7 @@ type daemon struct {
 	pid  int
 	log  string
 	kill func()
+	stop func() error // sends SIGTERM, and waits for the end
 }
 
 // spawn starts a daemon. The caller must call kill.
@@ -182,10 +190,27 @@ func (b *bench) spawn(name string, args ...string) (*daemon, error) {
 		cancel()
 		return nil, err
 	}
-	return &daemon{pid: c.Process.Pid, log: log.Name(), kill: func() {
+	kill := func() {
 		cancel()
 		_ = c.Wait() // it reports the kill
-	}}, nil
+	}
+	stop := func() error {
+		err := c.Process.Signal(syscall.SIGTERM)
+		_ = c.Wait() // it reports the signal
+		return err
+	}
+	return &daemon{pid: c.Process.Pid, log: log.Name(), kill: kill, stop: stop}, nil
+}
+
+// awaitLine waits until a daemon has printed a line that starts with some words.
+func (b *bench) awaitLine(d *daemon, start string) error {
+	return d.explain(b.wait(20*time.Millisecond, func() (bool, error) {
+		if d.peak() == 0 {
+			return false, errEnded
+		}
+		text, err := os.ReadFile(d.log)
+		return strings.Contains("\n"+string(text), "\n"+start), err
+	}))
 }
 
 // explain adds the end of the daemon's output to an error.
@@ -233,7 +258,7 @@ func (b *bench) catchUp(d *daemon, ready func() (bool, error)) (cost, error) {
 		used, err := cpuOf(d.pid)
 		c = cost{wall: time.Since(began).Seconds(), cpu: used - before, rss: d.peak()}
 		if err != nil || c.rss == 0 {
-			return false, errors.Join(err, errors.New("the process has ended"))
+			return false, errors.Join(err, errEnded)
 		}
 		return ready()
 	})

@@ -62,7 +62,7 @@ var (
 		farEmptyTables, farFilledTables, oneDay, sortedParquet,
 		postgresToPostgres, mariaDBToPostgres, postgresToCSV, changesToJSON, parquetToParquet, parquetToCSV, manyTables,
 		manyTablesChanges, oneRowJob, largeTransaction, mySQLChanges, kafkaToKafka, clickHouseOnce, parquetToIceberg, rabbitMQBatch,
-		hostedSink, hostedSource, copyMemory, warmJobs}
+		hostedSink, hostedSource, copyMemory, warmJobs, apitapMean, apitapWorst, apitapWorstLimited, apitapWorstCPU}
 )
 
 // verdict says which of the two limits a value reaches.

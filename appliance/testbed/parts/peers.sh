@@ -4,14 +4,15 @@
 NAME=peers
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 part_init 0
-DEBEZIUM=3.7.1.Final
+DEBEZIUM=3.7.1.Final APITAP=0.63.0
 
 part_install() {
   command -v javac >/dev/null || part_apt default-jdk-headless
-  part_apt pgcopydb pgloader mydumper mariadb-client
+  part_apt pgcopydb pgloader mydumper mariadb-client time
   _locked peers libraries
 }
 libraries() {
+  part_venv apitap "apitap==$APITAP"
   part_venv pymongoarrow pymongoarrow 'psycopg[binary]'
   # The package `sling` would download its program at the first run. This one contains it.
   part_venv peers sling-linux-amd64 'dlt[postgres,parquet,sql-database]' connectorx pymysql duckdb==1.5.5 duckdb-extension-httpfs==1.5.5 polars 'elasticsearch<9'
@@ -28,11 +29,11 @@ part_env() {
   sling=$(find "$VENV" -type f -name 'sling-linux-*' -print -quit)
   chmod +x "$sling"
   ex PEERS_PYTHON "$VENV/bin/python"; ex PEERS_SLING "$sling"; ex PEERS_DEBEZIUM "$JARS:$JARS/*"
-  ex PEERS_MONGO_PYTHON "$PARTS_CACHE/pymongoarrow/bin/python"
+  ex PEERS_MONGO_PYTHON "$PARTS_CACHE/pymongoarrow/bin/python"; ex PEERS_APITAP_PYTHON "$PARTS_CACHE/apitap/bin/python"
   ex SLING_DISABLE_TELEMETRY true; ex RUNTIME__DLTHUB_TELEMETRY false
   ex PEERS_VERSIONS "$(dpkg-query -W -f='${Package} ${Version}, ' pgcopydb pgloader mydumper)$("$VENV/bin/python" -c '
 from importlib.metadata import version
-print(*(f"{p} {version(p)}" for p in "sling-linux-amd64 dlt connectorx polars duckdb".split()), sep=", ")'), Debezium $DEBEZIUM"
+print(*(f"{p} {version(p)}" for p in "sling-linux-amd64 dlt connectorx polars duckdb".split()), sep=", ")'), Debezium $DEBEZIUM, apitap $APITAP"
 }
 case ${1:-start} in
 install) part_install >&2 ;;
