@@ -94,11 +94,11 @@ func applyCommand(t *terminal) *cobra.Command {
 		if c.Flags().Changed("label") && scope.label == "" {
 			return coded{exitUsage, errors.New("--label is empty")}
 		}
-		requests, err := t.readFolder(c.Context(), *p, args[0], variables)
+		requests, err := readFolder(c.Context(), t, *p, args[0], variables)
 		if err != nil {
 			return err
 		}
-		client, _, err := t.dial(c.Context(), *p, slog.New(newLogHandler(t, slog.LevelWarn)))
+		client, _, err := dial(c.Context(), t, *p, slog.New(newLogHandler(t, slog.LevelWarn)))
 		if err != nil {
 			return err
 		}
@@ -135,7 +135,7 @@ func applyCommand(t *terminal) *cobra.Command {
 	return c
 }
 
-func (t *terminal) readFolder(ctx context.Context, p clusterTarget, dir string, variables []string) (requests []savedjob.Request, err error) {
+func readFolder(ctx context.Context, t *terminal, p clusterTarget, dir string, variables []string) (requests []savedjob.Request, err error) {
 	files, _, unlisted := jobFilesIn(dir)
 	settings, err := readManifest(dir)
 	if err = cmp.Or(unlisted, err); err != nil {
@@ -152,7 +152,7 @@ func (t *terminal) readFolder(ctx context.Context, p clusterTarget, dir string, 
 	fileOf := map[string]string{}
 	for _, file := range files {
 		r := savedjob.Request{Name: settings[file].Name, Settings: settings[file].Settings, KeepSecrets: true}
-		if invalid := t.readInto(ctx, p, &r, filepath.Join(dir, file), variables); invalid != nil {
+		if invalid := readInto(ctx, t, p, &r, filepath.Join(dir, file), variables); invalid != nil {
 			err = invalid
 			continue
 		}

@@ -42,7 +42,7 @@ func backupNowCommand(t *terminal, output *string) *cobra.Command {
 
 // backUpNow makes a cluster back up its state.
 func backUpNow(ctx context.Context, t *terminal, p clusterTarget, output string) error {
-	c, _, err := t.dial(ctx, p, slog.New(newLogHandler(t, slog.LevelWarn)))
+	c, _, err := dial(ctx, t, p, slog.New(newLogHandler(t, slog.LevelWarn)))
 	if err != nil {
 		return err
 	}

@@ -57,7 +57,7 @@ func (p *backupPlace) load(t *terminal) (*config.Config, bool, error) {
 	if err != nil {
 		return nil, false, err
 	}
-	cfg, ok := t.loadQuietly(o)
+	cfg, ok := loadQuietly(t, o)
 	if !ok || p.role != "" || p.url != "" || cfg.MapStore.Enabled || p.instance != "" {
 		return cfg, ok, nil
 	}

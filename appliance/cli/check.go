@@ -87,7 +87,7 @@ func checkFile(ctx context.Context, t *terminal, path string, o checkOptions) er
 	if o.brief {
 		t.names.Store(&wording.Names{})
 	}
-	file, err := t.loadFile(path, o.variables, false)
+	file, err := loadFile(t, path, o.variables, false)
 	if err == nil {
 		err = submit.Unsupported(file, nil).Err()
 	}
@@ -115,7 +115,7 @@ func checkDraft(ctx context.Context, t *terminal, service *jobs.Service, draft j
 		t.show(err, submit.Excerpts(file))
 		return coded{code: exitConfig}
 	}
-	t.nameFlows(p)
+	nameFlows(t, p)
 	if problems := slices.Concat(p.Warnings, ofTargets); len(problems) > 0 {
 		t.show(problems, submit.Excerpts(file))
 	}

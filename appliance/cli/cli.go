@@ -65,8 +65,9 @@ func calledAs(argv []string) (name string, args []string) {
 func Main(args []string, in io.Reader, out, errw io.Writer) int {
 	t := newTerminal(in, out, errw)
 	t.program = args[0]
-	t.findDrivers("")
-	t.hostAsUser("")
+	t.build = build{version: Version, commit: Commit, sqlWorker: SQLWorker}
+	findDrivers(t, "")
+	hostAsUser(t, "")
 	ctx, stop := interruptible(t)
 	defer stop()
 	name, rest := calledAs(args)

@@ -36,7 +36,7 @@ func clusterCommand(t *terminal) *cobra.Command {
 
 // ask sends one request to the cluster.
 func ask[Q, A any](ctx context.Context, t *terminal, p clusterTarget, method api.Method[Q, A], request Q, response *A) error {
-	c, _, err := t.dial(ctx, p, slog.New(newLogHandler(t, slog.LevelWarn)))
+	c, _, err := dial(ctx, t, p, slog.New(newLogHandler(t, slog.LevelWarn)))
 	if err != nil {
 		return err
 	}

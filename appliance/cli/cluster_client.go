@@ -66,7 +66,7 @@ func (t *terminal) executable() string {
 }
 
 // loadConfig reads the configuration and prints its errors and warnings. It returns false if there are errors.
-func (t *terminal) loadConfig(o config.Options) (*config.Config, bool) {
+func loadConfig(t *terminal, o config.Options) (*config.Config, bool) {
 	o.Executable = t.executable()
 	cfg, problems := config.Load(o)
 	if len(problems) > 0 && (o.Role != config.Client || problems.Err() != nil) {
@@ -76,7 +76,7 @@ func (t *terminal) loadConfig(o config.Options) (*config.Config, bool) {
 }
 
 // loadQuietly is loadConfig without the warnings of a valid configuration.
-func (t *terminal) loadQuietly(o config.Options) (*config.Config, bool) {
+func loadQuietly(t *terminal, o config.Options) (*config.Config, bool) {
 	o.Executable = t.executable()
 	cfg, problems := config.Load(o)
 	if problems.Err() == nil {
@@ -98,13 +98,13 @@ func (t *terminal) showFiles(problems conf.Diagnostics) {
 }
 
 // dial creates a client of the cluster and finds a node that answers.
-func (t *terminal) dial(ctx context.Context, p clusterTarget, log *slog.Logger) (*api.Client, *config.Config, error) {
-	t.dialed.Store(&p)
+func dial(ctx context.Context, t *terminal, p clusterTarget, log *slog.Logger) (*api.Client, *config.Config, error) {
+	t.dialed.Store(new(p.flags()))
 	if p.usesToken() {
-		c, err := t.dialWithToken(ctx, p, log)
+		c, err := dialWithToken(ctx, t, p, log)
 		return c, &config.Config{}, err
 	}
-	cfg, ok := t.loadConfig(config.Options{Role: config.Client, ClusterName: p.cluster, JVMOption: p.jvm})
+	cfg, ok := loadConfig(t, config.Options{Role: config.Client, ClusterName: p.cluster, JVMOption: p.jvm})
 	if !ok {
 		return nil, nil, coded{code: exitConfig}
 	}
@@ -146,7 +146,7 @@ func (t *terminal) dial(ctx context.Context, p clusterTarget, log *slog.Logger) 
 		return c, cfg, err
 	}
 	c.Learn(joinedNodes(cfg)...)
-	c.SetOwnNodes(sync.OnceValue(func() []string { return t.ownNodes(ctx) }))
+	c.SetOwnNodes(sync.OnceValue(func() []string { return ownNodes(ctx, t) }))
 	if _, err := c.Connect(ctx); err != nil {
 		hint := "is the cluster started (" + cmp.Or(packages.StartCommand(cfg.Home, cfg.Role), "seatunnel-cluster.sh -d") + ")? To run a job without a cluster, use -m local"
 		switch {
@@ -180,7 +180,7 @@ func tlsHint(cfg *config.Config) string {
 }
 
 func withCluster(ctx context.Context, t *terminal, p clusterTarget, f func(jobStore) error) error {
-	c, _, err := t.dial(ctx, p, slog.New(newLogHandler(t, slog.LevelWarn)))
+	c, _, err := dial(ctx, t, p, slog.New(newLogHandler(t, slog.LevelWarn)))
 	if err != nil {
 		return err
 	}

@@ -55,7 +55,7 @@ func clusterKeyCommand(t *terminal, p *clusterTarget, output *string) *cobra.Com
 
 func (k *keyCommand) step(name, short string, run func(context.Context) error) *cobra.Command {
 	return &cobra.Command{Use: name, Short: short, Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) error {
-		client, cfg, err := k.t.dial(c.Context(), *k.target, slog.New(newLogHandler(k.t, slog.LevelWarn)))
+		client, cfg, err := dial(c.Context(), k.t, *k.target, slog.New(newLogHandler(k.t, slog.LevelWarn)))
 		if err != nil {
 			return err
 		}

@@ -30,7 +30,7 @@ func clusterRecoverCommand(t *terminal, output *string) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			cfg, ok := t.loadConfig(o)
+			cfg, ok := loadConfig(t, o)
 			if !ok {
 				return coded{code: exitConfig}
 			}

@@ -24,7 +24,7 @@ func clusterStatusCommand(t *terminal, p *clusterTarget, output *string) *cobra.
 }
 
 func showStatus(ctx context.Context, t *terminal, p clusterTarget, output string) error {
-	c, _, err := t.dial(ctx, p, slog.New(newLogHandler(t, slog.LevelWarn)))
+	c, _, err := dial(ctx, t, p, slog.New(newLogHandler(t, slog.LevelWarn)))
 	if err != nil {
 		return err
 	}

@@ -89,7 +89,7 @@ func (p clusterTarget) usesToken() bool {
 }
 
 // dialWithToken is dial for a target that usesToken.
-func (t *terminal) dialWithToken(ctx context.Context, p clusterTarget, log *slog.Logger) (*api.Client, error) {
+func dialWithToken(ctx context.Context, t *terminal, p clusterTarget, log *slog.Logger) (*api.Client, error) {
 	if p.node == "" || p.cluster != "" {
 		return nil, coded{exitUsage, errors.New("an API token needs --at URL, and no --cluster")}
 	}

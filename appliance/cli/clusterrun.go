@@ -75,7 +75,7 @@ func (r *clusterRun) submitted(ctx context.Context, t *terminal, log *slog.Logge
 			return nil, nil, j, err
 		}
 	}
-	if c, cfg, err = t.dial(ctx, r.place, log); err != nil {
+	if c, cfg, err = dial(ctx, t, r.place, log); err != nil {
 		return nil, nil, j, err
 	}
 	if r.restore != "" {
@@ -107,13 +107,13 @@ func (r *clusterRun) submitted(ctx context.Context, t *terminal, log *slog.Logge
 
 // checkedFile reads and checks the job file. Its error has been printed.
 func (r *clusterRun) checkedFile(ctx context.Context, t *terminal, log *slog.Logger) (file *job.File, err error) {
-	if file, err = t.loadFile(r.file, r.variables, r.restore != ""); err == nil {
+	if file, err = loadFile(t, r.file, r.variables, r.restore != ""); err == nil {
 		r.remember(file)
 		r.applyEnv(file)
 		if r.compat {
 			logConfig(log, file)
 		}
-		err = t.checkForCluster(ctx, r.place, file)
+		err = checkForCluster(ctx, t, r.place, file)
 	}
 	if err == nil && r.restore == "" { // the node checks, too, but does not know the lines of the file
 		err = submit.Unsupported(file, nil).Err()

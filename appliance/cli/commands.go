@@ -19,7 +19,7 @@ func addCommands(root *cobra.Command, t *terminal) {
 	addGroup(root, "Administration",
 		setupCommand(t), serverCommand(t), doctorCommand(t), clusterCommand(t), nodeCommand(t), userCommand(t), configCommand(t),
 		backupCommand(t), checkpointCommand(t), supportBundleCommand(t))
-	root.AddCommand(asOtherName(restoreStateCommand(t), "restore", "backup restore"), docsCommand(t), sqlWorkerCommand(), setupStepCommand(t))
+	root.AddCommand(asOtherName(restoreStateCommand(t), "restore", "backup restore"), docsCommand(t, Root), sqlWorkerCommand(), setupStepCommand(t))
 	root.AddCommand(jobCommand(t, "job"))
 	addHelp(root, t)
 }

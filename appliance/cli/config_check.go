@@ -31,7 +31,7 @@ func configCommand(t *terminal) *cobra.Command {
 		if o.Role != config.Client {
 			o = packages.Options(o)
 		}
-		cfg, ok := t.loadConfig(o)
+		cfg, ok := loadConfig(t, o)
 		if ok && o.Role != config.Client {
 			ctx, cancel := context.WithTimeout(c.Context(), 5*time.Second)
 			peers := config.Resolve(ctx, net.DefaultResolver, cfg.Network.Members)

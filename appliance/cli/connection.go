@@ -128,7 +128,7 @@ func printOutcome(t *terminal, o connection.Outcome, output, failure string) err
 }
 
 // findConnection is a plugin.Services.FindConnection for this user's connections.
-func (t *terminal) findConnection(ctx context.Context, name string) (spec *option.Spec, values *conf.Node, err error) {
+func findConnection(ctx context.Context, t *terminal, name string) (spec *option.Spec, values *conf.Node, err error) {
 	err = withState(ctx, t, func(l *local.State) (err error) {
 		spec, values, err = l.Connections().Find(ctx, name)
 		return err

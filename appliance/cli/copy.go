@@ -257,7 +257,7 @@ func (r *copyRequest) copyTable(ctx context.Context, t *terminal, c jobgen.Copy)
 			return err
 		}
 		printNotes(t, t.renderAll(j.Notes)...)
-		return t.printCopy(j.Text, c.From, c.To)
+		return printCopy(t, j.Text, c.From, c.To)
 	}
 	if c.To.Stream {
 		r.run.quiet = true
@@ -286,7 +286,7 @@ func (r *copyRequest) copyTable(ctx context.Context, t *terminal, c jobgen.Copy)
 }
 
 // printCopy prints the job file of a copy, with the names of its connections.
-func (t *terminal) printCopy(text []byte, from, to jobgen.Endpoint) error {
+func printCopy(t *terminal, text []byte, from, to jobgen.Endpoint) error {
 	file, err := jobgen.WithConnections(text, from, to)
 	if err != nil {
 		return err

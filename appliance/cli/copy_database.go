@@ -99,7 +99,7 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, c jobgen.Co
 		return exitFailed, err
 	}
 	if r.print {
-		return exitOK, t.printCopy(text, from, to)
+		return exitOK, printCopy(t, text, from, to)
 	}
 	run, err := r.runOf(text, c)
 	if err != nil {

@@ -72,6 +72,10 @@ func (f *followRun) follow(ctx context.Context, t *terminal, request runRequest)
 	return code
 }
 
+func (f *followRun) copyName() string { return f.database.Name }
+
+func (f *followRun) cutsOver() bool { return f.cutover }
+
 // comparison says how a cutover checks the rows.
 func (f *followRun) comparison() string {
 	if f.verify.compares(true) {
@@ -220,7 +224,7 @@ func (f *followRun) begin(ctx context.Context, r *localRun) error {
 
 func (f *followRun) wait(ctx context.Context, r *localRun) (master.Outcome, error) {
 	defer f.watch(ctx, r.t, r.state.Jobs, r.run, r.plan, r.quiet)()
-	return r.t.wait(ctx, r.run, r.plan.Env.Streaming, true)
+	return waitForRun(ctx, r.t, r.run, r.plan.Env.Streaming, true)
 }
 
 func (f *followRun) end(ctx context.Context, r *localRun, out master.Outcome) int {
@@ -231,7 +235,7 @@ func (f *followRun) end(ctx context.Context, r *localRun, out master.Outcome) in
 		r.reportSuspended(ctx, out)
 		return exitCanceled
 	case out.Job.Status == state.Failed:
-		return r.endCopy(ctx, out, "after fixing the cause, the same command resumes the copy; with --restart, it starts over")
+		return endCopy(ctx, r, out, "after fixing the cause, the same command resumes the copy; with --restart, it starts over")
 	}
 	return r.reportEnd(ctx, r.t, r.store(), r.log, out)
 }

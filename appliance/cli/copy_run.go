@@ -61,11 +61,11 @@ func (c *copyRun) begin(ctx context.Context, r *localRun) error {
 }
 
 func (*copyRun) wait(ctx context.Context, r *localRun) (master.Outcome, error) {
-	return r.t.wait(ctx, r.run, r.plan.Env.Streaming, false)
+	return waitForRun(ctx, r.t, r.run, r.plan.Env.Streaming, false)
 }
 
 // endCopy is runKind.end with the remedy for a copy that has failed.
-func (r *localRun) endCopy(ctx context.Context, out master.Outcome, remedy string) int {
+func endCopy(ctx context.Context, r *localRun, out master.Outcome, remedy string) int {
 	if out.Job.Status != state.Failed || errors.As(out.Err, new(*master.SuspendedError)) {
 		return r.end(ctx, out)
 	}
@@ -107,7 +107,7 @@ func (c *tableCopy) end(ctx context.Context, r *localRun, out master.Outcome) in
 	}
 	c.cause = out.Err
 	if startsOver := c.provisional && plugin.MismatchOf(out.Err) != nil; !startsOver {
-		return r.endCopy(ctx, out, c.remedy(r.intent.Load != nil, left))
+		return endCopy(ctx, r, out, c.remedy(r.intent.Load != nil, left))
 	}
 	r.json = false // only the next job is reported
 	if r.digest != nil {
@@ -173,5 +173,5 @@ func (c *databaseCopy) end(ctx context.Context, r *localRun, out master.Outcome)
 	if r.restore != "" && !c.onlyNew && retry.IsPermanent(cause) {
 		remedy = "this run has resumed an earlier one. If the source or the target has changed since, run the same command again: it starts over"
 	}
-	return r.endCopy(ctx, out, remedy)
+	return endCopy(ctx, r, out, remedy)
 }

@@ -52,7 +52,7 @@ func dialWithCredential(ctx context.Context, p clusterTarget, cfg *config.Config
 }
 
 // ownNodes returns the addresses at which the configured nodes of this host listen.
-func (t *terminal) ownNodes(ctx context.Context) (addrs []string) {
+func ownNodes(ctx context.Context, t *terminal) (addrs []string) {
 	nodes, _ := hostNodes(ctx, config.Options{Executable: t.executable()}, "", false) // it fails only for an instance that was named
 	for _, n := range nodes {
 		cfg, _ := config.Load(n.options) // this user may not be able to read all files

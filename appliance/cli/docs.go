@@ -20,14 +20,14 @@ import (
 // generated is the first line of every page that docs writes. It removes only pages that begin with it.
 const generated = "<!-- Written by `make generate` from the code. Do not edit. -->\n"
 
-func docsCommand(t *terminal) *cobra.Command {
+func docsCommand(t *terminal, newRoot func() *cobra.Command) *cobra.Command {
 	return &cobra.Command{
 		Use:    "docs DIR",
 		Short:  "Write the reference pages of the manual",
 		Hidden: true,
 		Args:   exactlyOne("a directory"),
 		RunE: func(_ *cobra.Command, args []string) error {
-			n, err := writeReference(args[0])
+			n, err := writeReference(args[0], newRoot())
 			if err != nil {
 				return fmt.Errorf("write the reference pages: %w", err)
 			}
@@ -39,10 +39,10 @@ func docsCommand(t *terminal) *cobra.Command {
 
 // writeReference writes the index, the page of each plugin and those of the other references, and removes the pages of
 // plugins that this build does not have.
-func writeReference(dir string) (int, error) {
+func writeReference(dir string, root *cobra.Command) (int, error) {
 	pages := map[string]string{"README.md": indexPage(), "env.md": specPage(plan.EnvSpec, sharedPart{}), "configuration.md": configurationPage(),
 		"sql-functions.md": functionsPage(), "rest-api.md": restPage(), "error-codes.md": codesPage(),
-		"sql-views.md": viewsPage(), "commands.md": commandsPage(), "connectors.md": matrixPage(), "storage-keys.md": storageKeysPage(),
+		"sql-views.md": viewsPage(), "commands.md": commandsPage(root), "connectors.md": matrixPage(), "storage-keys.md": storageKeysPage(),
 		"difference-codes.md": differencesPage(), "deviations.md": deviationsPage(), "type-mappings.md": typesPage(),
 		"exit-codes.md": exitCodesPage(), "url-schemes.md": schemesPage(), "api-routes.md": apiRoutesPage()}
 	for _, s := range plugin.Specs("") {

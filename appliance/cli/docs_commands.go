@@ -9,11 +9,10 @@ import (
 )
 
 // commandsPage returns the reference page for all commands and flags.
-func commandsPage() string {
+func commandsPage(root *cobra.Command) string {
 	var b strings.Builder
 	b.WriteString(generated + "\n# Commands\n\n`seikan COMMAND --help` prints the same information. " +
 		"[Command line](../job-files.md#run-a-job-file) explains how to use the commands in scripts.\n")
-	root := Root()
 	root.InitDefaultCompletionCmd()
 	for _, group := range root.Groups() {
 		fmt.Fprintf(&b, "\n| %s | Purpose |\n|---|---|\n", group.ID)

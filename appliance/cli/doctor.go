@@ -36,7 +36,7 @@ func doctorCommand(t *terminal) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		findings, err := examine(c.Context(), nodes)
+		findings, err := examine(c.Context(), nodes, t.build.version)
 		if err != nil {
 			return err
 		}
@@ -59,7 +59,7 @@ func doctorCommand(t *terminal) *cobra.Command {
 
 // examine gathers facts about each node and judges them. If this user cannot read the files of a node,
 // only its cluster is checked, with the configuration of clients.
-func examine(ctx context.Context, nodes []hostNode) ([]doctor.Finding, error) {
+func examine(ctx context.Context, nodes []hostNode, version string) ([]doctor.Finding, error) {
 	var all []doctor.Finding
 	var units []unit.Status
 	if nodes[0].unit != "" {
@@ -68,7 +68,7 @@ func examine(ctx context.Context, nodes []hostNode) ([]doctor.Finding, error) {
 	for _, n := range nodes {
 		o := n.options
 		cfg, problems := config.Load(o)
-		request := doctor.Request{Config: cfg, Files: cfg.Files, Problems: problems, Version: Version, Unit: n.unit, Units: units}
+		request := doctor.Request{Config: cfg, Files: cfg.Files, Problems: problems, Version: version, Unit: n.unit, Units: units}
 		if len(unreadable(cfg.Files)) > 0 {
 			o.Role = config.Client
 			request.Config, _ = config.Load(o)

@@ -8,7 +8,7 @@ import (
 )
 
 // findDrivers makes jobs load JDBC drivers from a SEATUNNEL_HOME, or from the usual one if home is "".
-func (t *terminal) findDrivers(home string) {
+func findDrivers(t *terminal, home string) {
 	jvm.SetHome(sync.OnceValue(func() string {
 		return config.Home(config.Options{Home: home, Executable: t.executable()})
 	}))

@@ -22,13 +22,13 @@ func findPassword(t *terminal, p *jobgen.Endpoint) {
 }
 
 // parseEndpoint reads a path, a URL, or @NAME with an optional table or path. A file whose name begins with @ takes precedence.
-func (t *terminal) parseEndpoint(text string) (jobgen.Endpoint, error) {
+func parseEndpoint(t *terminal, text string) (jobgen.Endpoint, error) {
 	first, rest, _ := strings.Cut(text, "/")
 	name, named := strings.CutPrefix(first, "@")
 	if _, err := os.Stat(first); err == nil || !named {
 		return jobgen.ParseEndpoint(text)
 	}
-	spec, values, err := t.findConnection(context.Background(), name)
+	spec, values, err := findConnection(context.Background(), t, name)
 	if err != nil {
 		return jobgen.Endpoint{}, fmt.Errorf("%w; for a file, write ./%s", err, text)
 	}
@@ -54,7 +54,7 @@ func (c *corrections) addFlags(f *pflag.FlagSet, settings, query string) {
 // name flags instead of the options of job files.
 func (c *corrections) parse(t *terminal, source, target string) (out jobgen.Copy, err error) {
 	t.front = advice.Copy
-	if out.From, err = t.parseEndpoint(source); err != nil {
+	if out.From, err = parseEndpoint(t, source); err != nil {
 		return out, err
 	}
 	findPassword(t, &out.From)
@@ -65,7 +65,7 @@ func (c *corrections) parse(t *terminal, source, target string) (out jobgen.Copy
 	}
 	var to *jobgen.Endpoint
 	if target != "" {
-		if out.To, err = t.parseEndpoint(target); err != nil {
+		if out.To, err = parseEndpoint(t, target); err != nil {
 			return out, err
 		}
 		out.To.Followed = c.follows

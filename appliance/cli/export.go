@@ -27,7 +27,7 @@ func exportCommand(t *terminal) *cobra.Command {
 	p, output := clusterTargetFlags(c), outputFlag(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		var all []savedjob.Job
-		client, _, err := t.dial(c.Context(), *p, slog.New(newLogHandler(t, slog.LevelWarn)))
+		client, _, err := dial(c.Context(), t, *p, slog.New(newLogHandler(t, slog.LevelWarn)))
 		if err == nil {
 			err = api.MethodSavedList.Call(c.Context(), client, api.Empty{}, &all)
 		}

@@ -50,12 +50,6 @@ func (r *remarks) list(label string) []string {
 	return slices.Clone(r.byLabel[label])
 }
 
-// addTo gives the JSON of a run the warnings and notes.
-func (r *remarks) addTo(v *jobView) {
-	v.Warnings = r.list(warningLabel)
-	v.Notes = r.list(noteLabel)
-}
-
 // appeared notes that the user has seen a text, which may be the cause of a difference.
 func (r *remarks) appeared(cause string) { r.causes.Add(report.Difference{Cause: cause}) }
 

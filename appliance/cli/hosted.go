@@ -21,7 +21,7 @@ import (
 )
 
 // hostAsUser allows all installed connectors, because a local job has the rights of the person who runs it. jvm is -DJvmOption.
-func (t *terminal) hostAsUser(jvm string) {
+func hostAsUser(t *terminal, jvm string) {
 	hosted.Configure(sync.OnceValue(func() hosted.Settings {
 		cfg, _ := config.Load(config.Options{Role: config.Client, JVMOption: jvm, Executable: t.executable()}) // seikan config check reports its problems
 		return hosted.Settings{JavaOptions: cfg.JVM.Hosted, HeapBytes: cfg.Hosted.HeapBytes}
@@ -41,7 +41,7 @@ func hostAsNode(cfg *config.Config) {
 const askHostedWithin = 3 * time.Second
 
 // checkForCluster is plan.Check for a job that a cluster will run. It asks the cluster about the plugins that this host lacks.
-func (t *terminal) checkForCluster(ctx context.Context, p clusterTarget, file *job.File) error {
+func checkForCluster(ctx context.Context, t *terminal, p clusterTarget, file *job.File) error {
 	local := plan.Check(file)
 	foreign := plan.ForeignPlugins(file)
 	if local == nil || len(foreign) == 0 {
@@ -49,7 +49,7 @@ func (t *terminal) checkForCluster(ctx context.Context, p clusterTarget, file *j
 	}
 	ctx, cancel := context.WithTimeout(ctx, askHostedWithin)
 	defer cancel()
-	c, _, err := t.dial(ctx, p, slog.New(slog.DiscardHandler))
+	c, _, err := dial(ctx, t, p, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return local
 	}

@@ -26,7 +26,7 @@ func jobCommand(t *terminal, name string) *cobra.Command {
 	s.acceptToken(c)
 	list := &cobra.Command{Use: "list", Short: "List the runs, newest first", Args: cobra.NoArgs}
 	list.RunE = func(c *cobra.Command, _ []string) error {
-		s.announce(t, *output)
+		announceScope(s, t, *output)
 		return s.withJobs(c.Context(), t, func(b jobStore) error { return listJobs(c.Context(), t, b, *output) })
 	}
 	c.RunE = func(c *cobra.Command, args []string) error {
@@ -36,9 +36,9 @@ func jobCommand(t *terminal, name string) *cobra.Command {
 		return list.RunE(c, args)
 	}
 	c.PersistentPreRun = func(sub *cobra.Command, args []string) {
-		s.locate(t, sub, args)
+		locate(s, t, sub, args)
 		if t.err.screen && sub != c && sub != list {
-			s.announce(t, *output)
+			announceScope(s, t, *output)
 		}
 	}
 	with := func(ctx context.Context, f func(jobStore) error) error { return s.withJobs(ctx, t, f) }
@@ -50,34 +50,34 @@ func jobCommand(t *terminal, name string) *cobra.Command {
 	resync, schema := resyncCommand(t, output, with), schemaCommand(t, output, with)
 
 	addGroup(c, "Watch", list, show, report, logs)
-	addGroup(c, "Start and stop", saved.run, s.needsCluster(waitCommand(t, p, output), "seikan run waits for its job"), stop, restore,
-		s.needsCluster(cutoverCommand(t, p, output), "on this machine, add --cutover to the command seikan copy --follow"))
+	addGroup(c, "Start and stop", saved.run, needsCluster(s, waitCommand(t, p, output), "seikan run waits for its job"), stop, restore,
+		needsCluster(s, cutoverCommand(t, p, output), "on this machine, add --cutover to the command seikan copy --follow"))
 	addGroup(c, "Correct the data", rejected, resync, schema, forgetCommand(t, with))
 	addGroup(c, "Change a job", planCommand(t, s, output), diff,
-		s.needsCluster(moveCommand(t, p, output), "a job of this machine has no node"))
+		needsCluster(s, moveCommand(t, p, output), "a job of this machine has no node"))
 	addGroup(c, "Saved and scheduled jobs",
-		s.needsCluster(saveCommand(t, p, output), "seikan schedule runs a job file regularly on this machine"),
+		needsCluster(s, saveCommand(t, p, output), "seikan schedule runs a job file regularly on this machine"),
 		savedCommand(t, s, output), saved.pause, saved.unpause,
-		s.needsCluster(versionsCommand(t, p, output), "a schedule of this machine reads its job file at each start"),
-		s.needsCluster(backfillCommand(t, p, output), "on this machine, use seikan run FILE -i run_date=DATE for each date"),
+		needsCluster(s, versionsCommand(t, p, output), "a schedule of this machine reads its job file at each start"),
+		needsCluster(s, backfillCommand(t, p, output), "on this machine, use seikan run FILE -i run_date=DATE for each date"),
 		saved.remove, cleanupsCommand(t, s, output))
 	c.AddCommand(
-		asOtherName(s.needsCluster(submitCommand(t, p, output), "seikan run runs a job file on this machine"), "submit", "jobs run -m cluster"),
+		asOtherName(needsCluster(s, submitCommand(t, p, output), "seikan run runs a job file on this machine"), "submit", "jobs run -m cluster"),
 		asOtherName(stopCommand(t, s, output), "cancel", "jobs stop"+implied),
 		asOtherName(endCommand(t, s, output, new(true)), "savepoint", "jobs stop --savepoint"+implied),
 		asOtherName(saved.resume, "resume", "jobs unpause"+implied))
 	if name == "jobs" {
 		for _, sub := range []*cobra.Command{show, report, logs, diff, rejected, resync, schema} {
-			sub.ValidArgsFunction = s.completeLocalJobs(func(state.Status) bool { return true })
+			sub.ValidArgsFunction = completeLocalJobs(s, func(state.Status) bool { return true })
 		}
-		stop.ValidArgsFunction = s.completeLocalJobs(func(s state.Status) bool { return !s.Ended() })
-		restore.ValidArgsFunction = s.completeLocalJobs(isRestorable)
+		stop.ValidArgsFunction = completeLocalJobs(s, func(s state.Status) bool { return !s.Ended() })
+		restore.ValidArgsFunction = completeLocalJobs(s, isRestorable)
 	}
 	return c
 }
 
 // completeLocalJobs is completeJobs for a command that may be about a cluster, where the IDs of this machine mean nothing.
-func (p *scope) completeLocalJobs(fits func(state.Status) bool) cobra.CompletionFunc {
+func completeLocalJobs(p *scope, fits func(state.Status) bool) cobra.CompletionFunc {
 	return func(c *cobra.Command, args []string, typed string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if p.cluster() {
 			return nil, cobra.ShellCompDirectiveDefault
@@ -93,7 +93,7 @@ type jobOpener func(ctx context.Context, f func(jobStore) error) error
 var namedInReports = []string{"schema", "resync", "rejected", "report"}
 
 // locate corrects the default of -m. Only the other name seikan job looks for an ID on this machine, because stored remedies rely on that.
-func (p *scope) locate(t *terminal, sub *cobra.Command, args []string) {
+func locate(p *scope, t *terminal, sub *cobra.Command, args []string) {
 	chosen := *p.clusterTarget != (clusterTarget{}) || sub.Flags().Changed("master")
 	switch {
 	case sub.Name() == "cleanups": // only a cluster has any
@@ -104,8 +104,8 @@ func (p *scope) locate(t *terminal, sub *cobra.Command, args []string) {
 	}
 }
 
-// announce says whose jobs a command shows. It uses standard error, because scripts read the output.
-func (p *scope) announce(t *terminal, output string) {
+// announceScope says whose jobs a command shows. It uses standard error, because scripts read the output.
+func announceScope(p *scope, t *terminal, output string) {
 	if output == "json" {
 		return
 	}
@@ -125,7 +125,7 @@ func (p *scope) announce(t *terminal, output string) {
 }
 
 // needsCluster makes c fail without a cluster, and say what to do instead.
-func (p *scope) needsCluster(c *cobra.Command, instead string) *cobra.Command {
+func needsCluster(p *scope, c *cobra.Command, instead string) *cobra.Command {
 	c.Short += " (cluster only)"
 	c.PreRunE = func(c *cobra.Command, _ []string) error {
 		if p.cluster() {

@@ -111,7 +111,7 @@ func acceptFilters(c *cobra.Command, t *terminal, s *scope, action string, remov
 			r.KeepSlot, r.Purge = removal.KeepSlot, removal.Purge
 			r.DryRun = removal.dryRun
 		}
-		client, _, err := t.dial(c.Context(), *s.clusterTarget, slog.New(newLogHandler(t, slog.LevelWarn)))
+		client, _, err := dial(c.Context(), t, *s.clusterTarget, slog.New(newLogHandler(t, slog.LevelWarn)))
 		if err != nil {
 			return withCode(err)
 		}

@@ -36,7 +36,7 @@ func cutoverCommand(t *terminal, place *clusterTarget, output *string) *cobra.Co
 		Example: cutoverExamples,
 		Args:    exactlyOne("a job"),
 		RunE: func(c *cobra.Command, args []string) error {
-			client, _, err := t.dial(c.Context(), *place, slog.New(newLogHandler(t, slog.LevelError)))
+			client, _, err := dial(c.Context(), t, *place, slog.New(newLogHandler(t, slog.LevelError)))
 			if err != nil {
 				return err
 			}

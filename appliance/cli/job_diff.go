@@ -21,7 +21,7 @@ func diffCommand(t *terminal, output *string, with jobOpener) *cobra.Command {
 			"\n\nExit codes: 0 no difference, 1 they differ.",
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
-			file, err := t.loadFile(args[1], variables, true)
+			file, err := loadFile(t, args[1], variables, true)
 			if err != nil {
 				t.show(err, submit.Excerpts(file))
 				return coded{code: exitConfig}

@@ -68,7 +68,7 @@ func listJobs(ctx context.Context, t *terminal, l jobStore, output string) error
 	}
 	for _, j := range jobs {
 		if unsynced := unsyncedTables(tables[j.ID][state.TableOutOfSync], tables[j.ID][state.TableFailed]); unsynced != "" {
-			fmt.Fprintf(t.err, "warning: job %s (%s): %s; see %s\n", j.ID, j.Name, unsynced, t.commandOn(l, "show", j.ID))
+			fmt.Fprintf(t.err, "warning: job %s (%s): %s; see %s\n", j.ID, j.Name, unsynced, commandOn(t, l, "show", j.ID))
 		}
 	}
 	warnOfDisk(ctx, t, l)

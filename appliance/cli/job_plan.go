@@ -53,7 +53,7 @@ func planCommand(t *terminal, s *scope, output *string) *cobra.Command {
 			return planLocally(c.Context(), t, runRequest{file: args[0], name: name, variables: variables}, *output)
 		}
 		r := savedjob.Request{Name: name}
-		if err := t.readInto(c.Context(), *s.clusterTarget, &r, args[0], variables); err != nil {
+		if err := readInto(c.Context(), t, *s.clusterTarget, &r, args[0], variables); err != nil {
 			return err
 		}
 		return printPresentPlan(c.Context(), t, *s.clusterTarget, r, *output)
@@ -79,7 +79,7 @@ func printPresentPlan(ctx context.Context, t *terminal, p clusterTarget, r saved
 }
 
 func planLocally(ctx context.Context, t *terminal, r runRequest, output string) error {
-	file, err := t.loadFile(r.file, r.variables, false)
+	file, err := loadFile(t, r.file, r.variables, false)
 	if err != nil {
 		t.show(err, submit.Excerpts(file))
 		return coded{code: exitConfig}

@@ -53,7 +53,7 @@ func rejectedCommand(t *terminal, output *string, with jobOpener) *cobra.Command
 				}
 				defer release()
 				service := rejected.Service{Jobs: here.l.Jobs, Blobs: here.l.Master.Blobs, Unnamed: submit.Unnamed,
-					Write: t.retryWith(here.l.Service(), file, variables)}
+					Write: retryWith(t, here.l.Service(), file, variables)}
 				out, err = service.DoHere(c.Context(), r)
 			} else {
 				err = api.MethodRejected.Call(c.Context(), l.(clusterJobs), r, &out)
@@ -68,11 +68,11 @@ func rejectedCommand(t *terminal, output *string, with jobOpener) *cobra.Command
 }
 
 // retryWith returns a rejected.Service.Write that uses the job file at path or, if path is empty, that of the run.
-func (t *terminal) retryWith(
+func retryWith(t *terminal,
 	service *jobs.Service, path string, variables []string,
 ) func(context.Context, string, []rejected.Row) (map[string]error, error) {
 	return func(ctx context.Context, jobID string, rows []rejected.Row) (map[string]error, error) {
-		subject, err := t.loadJob(ctx, cmp.Or(path, jobID), variables)
+		subject, err := loadJob(ctx, t, cmp.Or(path, jobID), variables)
 		if err != nil {
 			return nil, fmt.Errorf("%w (--file)", err)
 		}

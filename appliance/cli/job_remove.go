@@ -86,7 +86,7 @@ func outcomeText(h savedjob.Holding) string {
 
 // removeFromCluster is seikan jobs remove -m cluster.
 func removeFromCluster(ctx context.Context, t *terminal, p clusterTarget, r savedjob.RemoveRequest, dryRun bool, output string) error {
-	client, _, err := t.dial(ctx, p, slog.New(newLogHandler(t, slog.LevelWarn)))
+	client, _, err := dial(ctx, t, p, slog.New(newLogHandler(t, slog.LevelWarn)))
 	if err != nil {
 		return err
 	}

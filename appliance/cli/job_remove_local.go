@@ -113,7 +113,7 @@ const slotRemedy = "  if the login has failed: this machine stores none, so set 
 func (r removeRequest) removeStream(ctx context.Context, t *terminal, run state.Job, output string) (err error) {
 	request := local.RemoveRequest{Run: run, KeepSlot: r.KeepSlot, DryRun: r.dryRun}
 	if r.file != "" {
-		if request.File, err = t.loadFile(r.file, r.variables, false); err != nil {
+		if request.File, err = loadFile(t, r.file, r.variables, false); err != nil {
 			t.show(err, submit.Excerpts(request.File))
 			return coded{code: exitConfig}
 		}
@@ -138,7 +138,7 @@ func (r removeRequest) removeStream(ctx context.Context, t *terminal, run state.
 const toRemove = "To end the job for good: "
 
 // howToRemove says how to end a stopped job of this machine, whose file is not known.
-func howToRemove(id string) string { return toRemove + runRequest{}.removeCommand(id) }
+func howToRemove(id string) string { return toRemove + "seikan jobs remove " + id }
 
 // withRemoval adds howToRemove to a result of plugin.Releaser.Retained.
 func withRemoval(retained, id string) string {

@@ -77,7 +77,7 @@ func (r resyncRequest) run(ctx context.Context, t *terminal, l jobStore, output 
 	case j.Status.Ended():
 		fmt.Fprintf(t.out, "job %s is %s: the resync of %s begins when it is restored\n", j.ID, j.Status, printable(resync.Table))
 	default:
-		fmt.Fprintf(t.out, "job %s: resync of %s requested; %s shows its state\n", j.ID, printable(resync.Table), t.commandOn(l, "show", j.ID))
+		fmt.Fprintf(t.out, "job %s: resync of %s requested; %s shows its state\n", j.ID, printable(resync.Table), commandOn(t, l, "show", j.ID))
 	}
 	return nil
 }

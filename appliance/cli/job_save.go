@@ -54,7 +54,7 @@ func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 		case len(args) == 0 && r.Name == "", len(args) == 1 && r.RestoreVersion != 0:
 			return coded{exitUsage, errors.New("save expects a job file, or -n with the name of a saved job")}
 		case len(args) == 1:
-			if err := t.readInto(c.Context(), *p, &r, args[0], variables); err != nil {
+			if err := readInto(c.Context(), t, *p, &r, args[0], variables); err != nil {
 				return err
 			}
 		}
@@ -75,10 +75,10 @@ func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 }
 
 // loadToSave checks a job file with the date of a start, and returns it with references to that date. Its error has been printed.
-func (t *terminal) loadToSave(ctx context.Context, p clusterTarget, path string, variables []string, start time.Time) (*job.File, error) {
-	file, err := t.loadFile(path, append(startVariables(start, state.Period{}), variables...), false)
+func loadToSave(ctx context.Context, t *terminal, p clusterTarget, path string, variables []string, start time.Time) (*job.File, error) {
+	file, err := loadFile(t, path, append(startVariables(start, state.Period{}), variables...), false)
 	if err == nil {
-		err = t.checkForCluster(ctx, p, file)
+		err = checkForCluster(ctx, t, p, file)
 	}
 	if err == nil {
 		given, _ := job.ParseVariables(variables) // they are valid
@@ -95,8 +95,8 @@ func (t *terminal) loadToSave(ctx context.Context, p clusterTarget, path string,
 }
 
 // readInto puts a job file into a request. A job without a name gets that of its file.
-func (t *terminal) readInto(ctx context.Context, p clusterTarget, r *savedjob.Request, path string, variables []string) error {
-	file, err := t.loadToSave(ctx, p, path, variables, time.Now())
+func readInto(ctx context.Context, t *terminal, p clusterTarget, r *savedjob.Request, path string, variables []string) error {
+	file, err := loadToSave(ctx, t, p, path, variables, time.Now())
 	if err != nil {
 		return err
 	}

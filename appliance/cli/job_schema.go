@@ -88,7 +88,7 @@ func (r schemaRequest) run(ctx context.Context, t *terminal, l jobStore, output 
 	case j.Status.Ended() || j.Mode == "BATCH":
 		fmt.Fprintf(t.out, "approved the changes of %s; the next run applies them\n", tables)
 	default:
-		fmt.Fprintf(t.out, "approved the changes of %s; %s shows their state\n", tables, t.commandOn(l, "show", j.ID))
+		fmt.Fprintf(t.out, "approved the changes of %s; %s shows their state\n", tables, commandOn(t, l, "show", j.ID))
 	}
 	return nil
 }

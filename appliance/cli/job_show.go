@@ -227,7 +227,7 @@ func showJob(ctx context.Context, t *terminal, l jobStore, id, output string) er
 		if err != nil {
 			return err
 		}
-		t.remarks.addTo(v)
+		v.addRemarks(t)
 		return printJSON(t, v)
 	}
 	v, err := fullView(ctx, l, id)
@@ -346,4 +346,10 @@ func (e eventView) shortDetail() string {
 		return ""
 	}
 	return e.Detail
+}
+
+// addRemarks gives the JSON of a run the warnings and notes of the command.
+func (v *jobView) addRemarks(t *terminal) {
+	v.Warnings = t.remarks.list(warningLabel)
+	v.Notes = t.remarks.list(noteLabel)
 }

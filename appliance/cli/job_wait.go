@@ -55,7 +55,7 @@ func (r *submission) connect(ctx context.Context, t *terminal, p clusterTarget, 
 	r.cluster = true
 	r.place = p
 	r.setOutput(output)
-	client, _, err := t.dial(ctx, p, r.log(t))
+	client, _, err := dial(ctx, t, p, r.log(t))
 	if err != nil {
 		return nil, err
 	}

@@ -39,14 +39,14 @@ func (t *terminal) readerOf(j *shownJob) wording.Reader {
 	if j.onCluster {
 		r.Front = advice.Cluster
 	}
-	if cluster := t.dialed.Load(); cluster != nil {
-		r.ClusterFlags = cluster.flags()
+	if flags := t.dialed.Load(); flags != nil {
+		r.ClusterFlags = slices.Clone(*flags)
 	}
 	return r
 }
 
 // commandOn returns the command line of a subcommand of seikan jobs for a job of a store.
-func (t *terminal) commandOn(l jobStore, subcommand, id string) string {
+func commandOn(t *terminal, l jobStore, subcommand, id string) string {
 	return t.readerOf(shownIn(l, id, "")).JobsCommand(subcommand, id)
 }
 

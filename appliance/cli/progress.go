@@ -87,7 +87,7 @@ func drawBars(t *terminal, run progressing, transient bool, done <-chan bool) {
 		now := time.Now()
 		for _, p := range run.Progress() {
 			if lines[p.ID] == nil {
-				lines[p.ID] = newLine(ui, t.barName(p)+" ")
+				lines[p.ID] = newLine(ui, barName(t, p)+" ")
 			}
 			lines[p.ID].update(p, now)
 		}

@@ -179,15 +179,15 @@ func (r runRequest) logHandler(t *terminal) slog.Handler {
 }
 
 // loadFile reads a job file and shows what is odd in it. restore says that the job has run before.
-func (t *terminal) loadFile(path string, variables []string, restore bool) (*job.File, error) {
+func loadFile(t *terminal, path string, variables []string, restore bool) (*job.File, error) {
 	vars, warnings := job.ParseVariables(variables)
 	if err := warnings.Err(); err != nil {
 		return &job.File{Name: path}, err
 	}
-	return t.loadWith(path, vars, warnings, restore)
+	return loadWith(t, path, vars, warnings, restore)
 }
 
-func (t *terminal) loadWith(path string, vars map[string]string, warnings conf.Diagnostics, restore bool) (*job.File, error) {
+func loadWith(t *terminal, path string, vars map[string]string, warnings conf.Diagnostics, restore bool) (*job.File, error) {
 	opts := job.Local(vars)
 	opts.Specs, opts.Restore = submit.Specs, restore
 	file, err := job.Load(path, opts)

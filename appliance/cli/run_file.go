@@ -22,7 +22,7 @@ func (*fileRun) load(r *localRun) (*job.File, error) {
 	if r.restore == restoreLast {
 		return r.loadToFind()
 	}
-	return r.t.loadFile(r.file, r.variables, r.restore != "")
+	return loadFile(r.t, r.file, r.variables, r.restore != "")
 }
 
 func (f *fileRun) describe(_ context.Context, r *localRun, _ state.Job, facts *feed.Facts) error {
@@ -46,7 +46,7 @@ func (f *fileRun) begin(ctx context.Context, r *localRun) error {
 }
 
 func (*fileRun) wait(ctx context.Context, r *localRun) (master.Outcome, error) {
-	return r.t.wait(ctx, r.run, r.plan.Env.Streaming, r.plan.Env.CopyDefaults)
+	return waitForRun(ctx, r.t, r.run, r.plan.Env.Streaming, r.plan.Env.CopyDefaults)
 }
 
 func (*fileRun) end(ctx context.Context, r *localRun, out master.Outcome) int {
@@ -61,7 +61,7 @@ func runWithConsole(ctx context.Context, t *terminal, request runRequest) int {
 	kind := &fileRun{}
 	r := &localRun{runRequest: request, kind: kind, t: t}
 	return r.opened(ctx, func(ctx context.Context) int {
-		c, err := r.state.OpenConsole(ctx, r.logs, Version, SQLWorker)
+		c, err := r.state.OpenConsole(ctx, r.logs, t.build.version, t.build.sqlWorker)
 		if err != nil {
 			return r.fail(err)
 		}

@@ -126,7 +126,7 @@ func (r *localRun) resume(ctx context.Context, run state.Job) (failure coded) {
 	if err != nil {
 		return coded{exitFailed, err}
 	}
-	follow, follows := r.kind.(*followRun)
+	follow, follows := r.kind.(follower)
 	ended := "failed"
 	switch {
 	case run.Status == state.SavepointDone:
@@ -151,7 +151,7 @@ func (r *localRun) resume(ctx context.Context, run state.Job) (failure coded) {
 func (r *localRun) continueOtherName(ctx context.Context) (again bool, failure coded) {
 	review := r.review
 	r.review = hazard.Review{}
-	follow, follows := r.kind.(*followRun)
+	follow, follows := r.kind.(follower)
 	switch {
 	case r.restore != "":
 	case review.Completes != "":
@@ -164,7 +164,7 @@ func (r *localRun) continueOtherName(ctx context.Context) (again bool, failure c
 			failure = r.reload(ctx)
 		}
 		return failure.err == nil, failure
-	case review.Continues != "" && follows && follow.database.Name != review.Continues:
+	case review.Continues != "" && follows && follow.copyName() != review.Continues:
 		r.restore = restoreLast
 		err := follow.rename(r, review.Continues)
 		return err == nil, coded{exitFailed, err}
@@ -188,7 +188,7 @@ func (r *localRun) reload(ctx context.Context) (failure coded) {
 		maps.Copy(given, before)
 	}
 	var err error
-	if r.jobFile, err = r.t.loadWith(r.file, given, nil, r.restore != ""); err != nil {
+	if r.jobFile, err = loadWith(r.t, r.file, given, nil, r.restore != ""); err != nil {
 		return coded{exitConfig, err}
 	}
 	r.shown, r.secret = submit.OpenVariables(r.jobFile, given)

@@ -41,6 +41,18 @@ type runKind interface {
 	end(ctx context.Context, r *localRun, out master.Outcome) int
 }
 
+// follower is the runKind of a copy that follows changes. Its job file depends on the run that it continues.
+type follower interface {
+	// copyName returns the name of the copy.
+	copyName() string
+	// cutsOver reports whether the run ends the copy.
+	cutsOver() bool
+	// keepChoices gives a resumed run what the command chose from the state of the target when the run began.
+	keepChoices(ctx context.Context, r *localRun, id string) error
+	// rename makes the command that of another copy, whose slot it then reads.
+	rename(r *localRun, name string) error
+}
+
 // localRun is a job that runs in this process.
 type localRun struct {
 	runRequest
@@ -81,7 +93,7 @@ func runJob(ctx context.Context, t *terminal, request runRequest, kind runKind) 
 		if printed == nil {
 			return code
 		}
-		t.remarks.addTo(printed)
+		printed.addRemarks(t)
 		if err := printJSON(t, printed); err != nil {
 			return cmp.Or(code, r.fail(err))
 		}
@@ -244,7 +256,7 @@ func (r *localRun) refused(ctx context.Context, err error) int {
 // announce prints the warnings of the plan, and says that the job starts.
 func (r *localRun) announce(ctx context.Context) {
 	id, name := r.run.JobID(), submit.Name(r.name, r.plan.Env.JobName)
-	r.t.nameFlows(r.plan)
+	nameFlows(r.t, r.plan)
 	if !r.compat {
 		r.t.job.Store(&shownJob{id: id, name: name})
 	}

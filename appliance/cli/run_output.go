@@ -121,7 +121,7 @@ func shownPlace(argument string) string {
 }
 
 // nameFlows lets messages name the connections of a job.
-func (t *terminal) nameFlows(p *plan.Plan) {
+func nameFlows(t *terminal, p *plan.Plan) {
 	if known := t.names.Load(); known != nil {
 		t.names.Store(&wording.Names{Flows: p.Flows(), Source: known.Source, Target: known.Target})
 	}
@@ -147,7 +147,7 @@ type textOutput struct {
 	fileSinks  []string       // names of the vertices that write files
 	upserts    bool           // see ending
 	database   bool           // all its tables are copied
-	follow     *followRun     // nil unless the copy follows changes
+	follow     follower       // nil unless the copy follows changes
 	files      *file.Activity // of the job
 	missing    missingTables
 	ending     *ending // nil until a job has ended without an error
@@ -172,7 +172,7 @@ func (o *textOutput) begin(ctx context.Context, t *terminal, r runRequest, p *pl
 		o.missing = findMissingTables(ctx, p)
 	}
 	if r.digest != nil {
-		r.digest.setEndless(p.Env.Streaming && (o.follow == nil || !o.follow.cutover))
+		r.digest.setEndless(p.Env.Streaming && (o.follow == nil || !o.follow.cutsOver()))
 	}
 	if p.Env.Streaming && o.follow == nil {
 		effect := "cancel"
@@ -194,8 +194,8 @@ func (o *textOutput) report(ctx context.Context, t *terminal, r runRequest, l jo
 		fmt.Fprintln(t.out, line)
 	}
 	if stored != nil && (j.Status == state.Finished || !isBlank(*stored)) {
-		t.nameTables(stored.Tables)
-		text := reportText{limit: closingLines, whole: t.commandOn(l, "report", j.ID), reader: t.readerOf(shownIn(l, j.ID, j.Name))}
+		nameTables(t, stored.Tables)
+		text := reportText{limit: closingLines, whole: commandOn(t, l, "report", j.ID), reader: t.readerOf(shownIn(l, j.ID, j.Name))}
 		switch {
 		case r.digest != nil:
 			r.printProblems(t, text.problems(t.remarks.withoutPrinted(*stored)), j.Status)
@@ -227,7 +227,7 @@ func (o *textOutput) report(ctx context.Context, t *terminal, r runRequest, l jo
 }
 
 // nameTables gives the tables of a report the names that the user knows.
-func (t *terminal) nameTables(tables []report.Table) {
+func nameTables(t *terminal, tables []report.Table) {
 	if names := t.names.Load(); len(tables) == 1 && names.Target != "" { // the sink may have written to a temporary place
 		only := &tables[0]
 		only.Table = cmp.Or(t.tables[only.Table], only.Table, names.Source)
@@ -279,7 +279,7 @@ func (o *textOutput) end(t *terminal, code int) {
 }
 
 // barName returns the label of a pipeline's progress bar.
-func (t *terminal) barName(p master.PipelineProgress) string {
+func barName(t *terminal, p master.PipelineProgress) string {
 	switch names := t.names.Load(); {
 	case names == nil:
 		return fmt.Sprintf("pipeline-%d %s", p.ID, p.Source)

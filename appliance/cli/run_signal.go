@@ -9,9 +9,9 @@ import (
 	"seikan/engine/runtime/master"
 )
 
-// wait runs a job to its end. The end of ctx cancels it, except that SIGTERM suspends a streaming job: service managers send it at
+// waitForRun runs a job to its end. The end of ctx cancels it, except that SIGTERM suspends a streaming job: service managers send it at
 // every reboot, and a cancel would delete the checkpoints and drop the replication slot. With keep, Ctrl-C suspends it as well.
-func (t *terminal) wait(ctx context.Context, run *master.LocalRun, streaming, keep bool) (master.Outcome, error) {
+func waitForRun(ctx context.Context, t *terminal, run *master.LocalRun, streaming, keep bool) (master.Outcome, error) {
 	if !streaming {
 		return run.Wait(ctx)
 	}

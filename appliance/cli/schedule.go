@@ -61,7 +61,7 @@ func scheduleCommand(t *terminal) *cobra.Command {
 	}
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if len(args) == 0 {
-			return p.list(c.Context(), t, *output)
+			return listSchedules(c.Context(), p, t, *output)
 		}
 		r.file, r.times = args[0], args[1]
 		if p.cluster() {

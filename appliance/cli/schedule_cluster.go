@@ -16,7 +16,7 @@ import (
 	"seikan/engine/manage/schedule"
 )
 
-func (p *scope) list(ctx context.Context, t *terminal, output string) error {
+func listSchedules(ctx context.Context, p *scope, t *terminal, output string) error {
 	var views []schedules.View
 	var err error
 	if p.cluster() {
@@ -49,7 +49,7 @@ func (r scheduleRequest) createOnCluster(ctx context.Context, t *terminal, p clu
 	if err != nil {
 		return coded{exitUsage, err}
 	}
-	file, err := t.loadToSave(ctx, p, r.file, r.variables, times.Next(time.Now()))
+	file, err := loadToSave(ctx, t, p, r.file, r.variables, times.Next(time.Now()))
 	if err != nil {
 		return err
 	}

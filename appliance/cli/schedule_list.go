@@ -42,7 +42,7 @@ func scheduleSubcommands(t *terminal, p *scope, output *string) []*cobra.Command
 			}}
 	}
 	list := &cobra.Command{Use: "list", Short: "List the scheduled jobs with their next and last start", Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) error {
-		return p.list(c.Context(), t, *output)
+		return listSchedules(c.Context(), p, t, *output)
 	}}
 	pause := one("pause", "Pause a scheduled job", func(ctx context.Context, name string) error {
 		if p.cluster() {

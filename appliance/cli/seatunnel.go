@@ -23,7 +23,7 @@ func compat(ctx context.Context, t *terminal, argv []string) int {
 	if err != nil || len(argv) == 0 || a.has("help") {
 		return compatUsageExit(t, err)
 	}
-	t.hostAsUser(a.jvm)
+	hostAsUser(t, a.jvm)
 	for _, w := range a.unknown {
 		if err := a.checkIgnorable(w); err != nil {
 			return compatUsageExit(t, err)
@@ -130,7 +130,7 @@ func compatSubmit(ctx context.Context, t *terminal, a compatArgs, local bool) in
 		run := clusterRun{runRequest: r, place: a.place(), async: a.has("async"), keep: a.has("close-job")}
 		run.startsUnknown = !a.has("restore-job")
 		_, _, code := runOnCluster(ctx, t, run)
-		return t.compatCode(code)
+		return compatCode(t, code)
 	}
 	if a.has("async") {
 		r.log(t).Warn("--async is ignored in local mode: the job runs in this process")
@@ -138,12 +138,12 @@ func compatSubmit(ctx context.Context, t *terminal, a compatArgs, local bool) in
 	if a.has("close-job") { // the job should keep running when the client stops
 		r.log(t).Warn("-cj is ignored in local mode: the job runs in this process and ends with it")
 	}
-	return t.compatCode(runJob(ctx, t, r, &fileRun{}))
+	return compatCode(t, runJob(ctx, t, r, &fileRun{}))
 }
 
 // compatCode turns an exit code of the native commands into SeaTunnel's. A job that was canceled on purpose is not a failure;
 // one whose client was ended by a signal is: schedulers would run the next step without its data.
-func (t *terminal) compatCode(code int) int {
+func compatCode(t *terminal, code int) int {
 	switch code {
 	case exitCanceled:
 		if s := t.signal.Load(); s != 0 {

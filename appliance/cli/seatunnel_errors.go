@@ -92,11 +92,11 @@ func showFailure(t *terminal, log *slog.Logger, r runRequest, id string, err err
 	if t.log != nil {
 		t.log.Error(whole.Error())
 	}
-	t.showUnlogged(t.withRemedies(err, resume), nil)
+	t.showUnlogged(withRemedies(t, err, resume), nil)
 }
 
 // withRemedies returns the error of a job with what a person does next.
-func (t *terminal) withRemedies(err error, resume string) error {
+func withRemedies(t *terminal, err error, resume string) error {
 	if task.Describe(err).Cause.Is(cause.RowRejected) && resume != jobgen.SkipAdvice {
 		err = advice.Errorf("%w\n  to skip up to N such rows, %s", err, advice.Set("dirty.max-count", "N").Worded("set env.dirty.max-count = N"))
 	}

@@ -81,7 +81,7 @@ func runServer(ctx context.Context, t *terminal, r serverRequest) int {
 			return exitFailed
 		}
 	}
-	cfg, ok := t.loadConfig(o)
+	cfg, ok := loadConfig(t, o)
 	if !ok {
 		if r.compat {
 			return exitFailed
@@ -164,12 +164,12 @@ func serve(ctx context.Context, t *terminal, r serverRequest, cfg *config.Config
 		Config:        cfg,
 		Blobs:         blobs,
 		Backups:       backups,
-		Version:       Version,
-		Commit:        Commit,
+		Version:       t.build.version,
+		Commit:        t.build.commit,
 		Log:           log,
 		Logs:          logs,
 		ShowLink:      showLink(t, cfg.Logs),
-		SQLWorker:     SQLWorker,
+		SQLWorker:     t.build.sqlWorker,
 		RecordCrashes: true,
 		Fatal: func(err error) {
 			if errors.Is(err, cluster.ErrRestart) {
@@ -194,7 +194,7 @@ func serve(ctx context.Context, t *terminal, r serverRequest, cfg *config.Config
 		log.Error("the node failed to start", "error", unit.Explain(err))
 		return errors.Join(err, logs.Close())
 	}
-	log.Info("node started", "addr", s.Addr(), "role", cfg.Role, "version", Version)
+	log.Info("node started", "addr", s.Addr(), "role", cfg.Role, "version", t.build.version)
 	_, _ = v.launcher.WriteString(nodeStarted + "\n")
 	var wg sync.WaitGroup
 	wg.Go(func() { v.supervise(ctx, s) })

@@ -215,6 +215,6 @@ func (v *service) notified(err error) {
 
 // load reads the configuration with the flags of the request.
 func (r *serverRequest) load(t *terminal) (*config.Config, conf.Diagnostics) {
-	t.findDrivers(r.home)
+	findDrivers(t, r.home)
 	return config.Load(config.Options{Role: r.role, Home: r.home, ClusterName: r.cluster, JVMOption: r.jvm, Executable: t.executable()})
 }

@@ -139,7 +139,7 @@ func (r setupRequest) run(ctx context.Context, t *terminal) error {
 	case r.cluster:
 		answers, err = r.firstNodeAnswers(ctx, now, answers)
 	case asking:
-		answers, err = asked.answers(answers)
+		answers, err = askForAnswers(asked, answers)
 	case !r.given("port"):
 		err = portsOfRoles(answers)
 	}

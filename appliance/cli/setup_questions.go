@@ -109,8 +109,8 @@ func (q *questioner) yes(what string) bool {
 	return slices.Contains([]string{"y", "yes"}, strings.ToLower(q.line()))
 }
 
-// answers asks for everything, with the current values as defaults.
-func (q *questioner) answers(a setup.Answers) (setup.Answers, error) {
+// askForAnswers asks for everything, with the current values as defaults.
+func askForAnswers(q *questioner, a setup.Answers) (setup.Answers, error) {
 	a.ClusterName = q.one("cluster name, the same on every node and client", a.ClusterName, func(s string) error {
 		if s == "" {
 			return errors.New("expected a name")

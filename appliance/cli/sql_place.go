@@ -56,7 +56,7 @@ func (p *sqlPlace) open(ctx context.Context, t *terminal) (sqlshell.Source, erro
 		node, limits, err := nodeHistory(ctx, t)
 		if node.file != "" && err == nil {
 			cfg := query.Config{File: node.file, Limits: limits, Ended: node.audit(ctx, t), Remote: node.remote(t)}
-			return openHistory("the node on this machine ("+filepath.Dir(node.file)+")", cfg)
+			return openHistory(t, "the node on this machine ("+filepath.Dir(node.file)+")", cfg)
 		}
 		closed = err
 	}
@@ -87,7 +87,7 @@ func (h historyOf) remote(t *terminal) func(context.Context, []byte) (io.ReadClo
 		if _, err := os.Stat(h.elsewhereFile()); err != nil {
 			return nil, query.ErrLocal
 		}
-		node, _, err := t.dial(ctx, clusterTarget{node: h.nodeAddr()}, slog.New(slog.DiscardHandler))
+		node, _, err := dial(ctx, t, clusterTarget{node: h.nodeAddr()}, slog.New(slog.DiscardHandler))
 		if err != nil {
 			return nil, fmt.Errorf("other nodes keep it; start the node on this machine, or ask another one with --at: %w", err)
 		}
@@ -102,7 +102,7 @@ func (h historyOf) audit(ctx context.Context, t *terminal) func(query.Record) {
 	return func(r query.Record) {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
 		defer cancel()
-		node, _, err := t.dial(ctx, clusterTarget{node: h.nodeAddr()}, slog.New(slog.DiscardHandler))
+		node, _, err := dial(ctx, t, clusterTarget{node: h.nodeAddr()}, slog.New(slog.DiscardHandler))
 		if err == nil {
 			err = api.MethodQueried.Call(ctx, node, api.QueriedOf(r), nil)
 		}
@@ -157,10 +157,10 @@ func ownHistory(ctx context.Context, t *terminal, closed error) (sqlshell.Source
 		if err != nil {
 			return err
 		}
-		return errors.Join(l.UpdateHistory(ctx, Version), l.Close())
+		return errors.Join(l.UpdateHistory(ctx, t.build.version), l.Close())
 	}
 	cfg := query.Config{File: local.HistoryFile(dir), Limits: query.DefaultLimits}
-	f, err := openHistory("the jobs that you ran here without a cluster", cfg)
+	f, err := openHistory(t, "the jobs that you ran here without a cluster", cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -168,8 +168,8 @@ func ownHistory(ctx context.Context, t *terminal, closed error) (sqlshell.Source
 	return f, nil
 }
 
-func openHistory(name string, cfg query.Config) (*sqlshell.File, error) {
-	cfg.Worker = SQLWorker
+func openHistory(t *terminal, name string, cfg query.Config) (*sqlshell.File, error) {
+	cfg.Worker = t.build.sqlWorker
 	g, err := query.New(cfg)
 	if err != nil {
 		return nil, err

@@ -65,7 +65,7 @@ func compatStop(ctx context.Context, t *terminal, argv []string) int {
 		}
 		fmt.Fprintf(t.out, "%s is not running. Please check the correct name of the running cluster.\n", name)
 	}
-	if left := t.awaitEnd(ctx, stopped); len(left) > 0 {
+	if left := awaitEnd(ctx, t, stopped); len(left) > 0 {
 		t.show(fmt.Errorf("still stopping after %v: process %s; wait for it, or end it with kill -9", stopWithin, strings.Trim(fmt.Sprint(left), "[]")), nil)
 		return exitFailed
 	}
@@ -76,7 +76,7 @@ func compatStop(ctx context.Context, t *terminal, argv []string) int {
 const stopWithin = drainDefault + closingWithin
 
 // awaitEnd waits until processes have ended and returns those that have not.
-func (t *terminal) awaitEnd(ctx context.Context, pids []int) []int {
+func awaitEnd(ctx context.Context, t *terminal, pids []int) []int {
 	ctx, cancel := context.WithTimeout(ctx, stopWithin)
 	defer cancel()
 	for began := time.Now(); len(pids) > 0; {

@@ -71,7 +71,7 @@ func writeBundle(ctx context.Context, g gatherer, file, output string) (err erro
 		to = f
 	}
 	g.cfg, _ = config.Load(g.nodes[0].options)
-	g.b = support.New(to, folder, host, Version, now, support.NewScrubber(g.secrets()))
+	g.b = support.New(to, folder, host, g.t.build.version, now, support.NewScrubber(g.secrets()))
 	g.gather(ctx)
 	if err := errors.Join(ctx.Err(), g.b.Close()); err != nil {
 		return err
@@ -96,11 +96,11 @@ type gatherer struct {
 }
 
 func (g gatherer) gather(ctx context.Context) {
-	g.b.Add("versions.txt", "this program, its modules, the system", versionText(), nil)
+	g.b.Add("versions.txt", "this program, its modules, the system", versionText(g.t.build), nil)
 	for _, n := range g.nodes {
 		g.configuration(n)
 	}
-	findings, err := examine(ctx, g.nodes)
+	findings, err := examine(ctx, g.nodes, g.t.build.version)
 	g.b.Add("doctor.txt", "seikan doctor --all", []byte(diagnosis(findings, true)), err)
 	g.addJSON("doctor.json", "seikan doctor -o json", findings, nil)
 	for _, n := range g.cluster(ctx) {
@@ -149,7 +149,7 @@ const (
 // cluster adds the status and jobs of the cluster and returns its nodes.
 func (g gatherer) cluster(ctx context.Context) (nodes []doctor.Node) {
 	cfg := g.cfg
-	facts := doctor.Gather(ctx, doctor.Request{Config: clientView(cfg), Version: Version})
+	facts := doctor.Gather(ctx, doctor.Request{Config: clientView(cfg), Version: g.t.build.version})
 	g.addJSON("cluster/nodes.json", "each node's view of itself and the cluster", facts.Nodes, nil)
 	if facts.Status == nil {
 		g.b.Add("cluster/status.json", "", nil, errors.New(facts.Down))

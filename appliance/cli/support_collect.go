@@ -260,9 +260,9 @@ func (g gatherer) system(ctx context.Context) {
 	}
 }
 
-func versionText() []byte {
+func versionText(program build) []byte {
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "seikan %s (%s) %s %s/%s\n%d processors\n", Version, Commit, runtime.Version(), runtime.GOOS, runtime.GOARCH, runtime.NumCPU())
+	fmt.Fprintf(&b, "seikan %s (%s) %s %s/%s\n%d processors\n", program.version, program.commit, runtime.Version(), runtime.GOOS, runtime.GOARCH, runtime.NumCPU())
 	if text, err := os.ReadFile("/proc/version"); err == nil {
 		b.Write(text)
 	}

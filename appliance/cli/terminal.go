@@ -22,11 +22,19 @@ import (
 	"seikan/engine/manage/wording"
 )
 
+// build describes the running program.
+type build struct {
+	version, commit string
+	// sqlWorker is the command that starts a worker for users' queries. If it is nil, they run in this process.
+	sqlWorker []string
+}
+
 // terminal has the streams of a command. While progress bars are shown, output to a screen appears above
 // them; output to a file or a pipe is not affected.
 type terminal struct {
 	in       io.Reader
 	program  string // the name or path by which the program was called
+	build    build
 	out, err *stream
 	mu       sync.Mutex
 	above    io.Writer     // the writer of the progress bars, nil without bars
@@ -50,8 +58,8 @@ type terminal struct {
 	names atomic.Pointer[wording.Names]
 	// job is the one that errors are about, or nil.
 	job atomic.Pointer[shownJob]
-	// dialed is the cluster that the command has connected to, or nil.
-	dialed atomic.Pointer[clusterTarget]
+	// dialed has the flags that choose the cluster to which the command has connected, or is nil.
+	dialed atomic.Pointer[[]string]
 	// onInterrupt is what Ctrl-C does; nil: it ends the command.
 	onInterrupt atomic.Pointer[func()]
 }

@@ -102,7 +102,7 @@ func (r verifyRequest) run(ctx context.Context, t *terminal, what string) int {
 		}
 		return r.follow(ctx, t, nil, on(false), on(true))
 	}
-	subject, err := t.loadJob(ctx, what, r.variables)
+	subject, err := loadJob(ctx, t, what, r.variables)
 	if err != nil {
 		t.show(err, submit.Excerpts(subject.File))
 		return exitConfig

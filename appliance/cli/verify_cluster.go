@@ -18,7 +18,7 @@ func (r *verifyRequest) onCluster(ctx context.Context, t *terminal, what string)
 	if _, err := os.Stat(what); !errors.Is(err, fs.ErrNotExist) || what == "" || !r.meansCluster(ctx, t, what) {
 		return nil, "", nil
 	}
-	c, _, err := t.dial(ctx, *r.place.clusterTarget, slog.New(newLogHandler(t, slog.LevelError)))
+	c, _, err := dial(ctx, t, *r.place.clusterTarget, slog.New(newLogHandler(t, slog.LevelError)))
 	if err != nil && !r.place.cluster() {
 		return nil, "", fmt.Errorf("job %s did not run here without a cluster, and %w", what, err)
 	} else if err != nil {

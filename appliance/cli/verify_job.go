@@ -18,11 +18,11 @@ import (
 
 // loadJob reads a job file or, if there is no such file, the job that ran here under this ID or name. The subject has a file
 // after an error, too.
-func (t *terminal) loadJob(ctx context.Context, what string, variables []string) (subject jobs.Subject, err error) {
+func loadJob(ctx context.Context, t *terminal, what string, variables []string) (subject jobs.Subject, err error) {
 	subject = jobs.Subject{File: &job.File{Name: what}, Log: slog.New(newLogHandler(t, slog.LevelError))}
 	if _, err := os.Stat(what); !errors.Is(err, fs.ErrNotExist) {
 		subject.Path = absolutePath(what)
-		subject.File, err = t.loadFile(what, variables, false)
+		subject.File, err = loadFile(t, what, variables, false)
 		return subject, err
 	}
 	unknown := fmt.Errorf("there is no job file %s, and no job of this name or id has run here; "+
