@@ -1,5 +1,7 @@
-// Package cli is the command line: one file a command, the SeaTunnel-compatible flags beside
-// the native commands.
+// Package cli is the command line. It assembles the commands, and tests them as a whole; start at Main and commands.go.
+//
+// Each family of commands has a package whose name ends in cmd, and SeaTunnel's scripts are in seatunnel. They share exit, cmdline,
+// terminal, installed, connect and jobview, each of which imports only those before it.
 package cli
 
 import (
@@ -9,117 +11,80 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
+
+	"seikan/appliance/cli/cmdline"
+	"seikan/appliance/cli/exit"
+	"seikan/appliance/cli/installed"
+	"seikan/appliance/cli/seatunnel"
+	"seikan/appliance/cli/terminal"
 )
 
 // Version and Commit identify the build, which sets them.
 var Version, Commit = "dev", "unknown"
 
-// Exit codes of the native commands. SeaTunnel's scripts have their own (seatunnel.go).
-const (
-	exitOK          = 0
-	exitFailed      = 1 // the job FAILED, or any other error
-	exitUsage       = 2
-	exitConfig      = 3 // a file is invalid
-	exitNotFound    = 5
-	exitCanceled    = 6
-	exitRunning     = 7 // the job is running, so it was not started again
-	exitUnreachable = 8 // only in job_wait.go, like the next one
-	exitRefused     = 9
-	exitSignal      = 130 // a second Ctrl-C
-)
-
-// coded is an error with an exit code. Without an error inside, the message has already been printed.
-type coded struct {
-	code int
-	err  error
-}
-
-func (c coded) Error() string {
-	if c.err == nil {
-		return fmt.Sprintf("exit code %d", c.code)
-	}
-	return c.err.Error()
-}
-
-func (c coded) Unwrap() error { return c.err }
-
-// scripts are SeaTunnel's names for the program. Called by one of them, it takes SeaTunnel's flags.
-var scripts = []string{"seatunnel.sh", "seatunnel-cluster.sh", "stop-seatunnel-cluster.sh", "seatunnel-connector.sh"}
-
-// calledAs returns the name by which a command line calls the program, without .sh, and its arguments.
-// The scripts in bin pass their name as the first argument; a link may have the name, too.
-func calledAs(argv []string) (name string, args []string) {
-	if filepath.Base(argv[0]) == "seikan" && len(argv) > 1 && slices.Contains(scripts, argv[1]) {
-		argv = argv[1:]
-	}
-	return strings.TrimSuffix(filepath.Base(argv[0]), ".sh"), argv[1:]
-}
-
 // Main runs the command line and returns the exit code.
 func Main(args []string, in io.Reader, out, errw io.Writer) int {
-	t := newTerminal(in, out, errw)
-	t.program = args[0]
-	t.build = build{version: Version, commit: Commit, sqlWorker: SQLWorker}
-	findDrivers(t, "")
-	hostAsUser(t, "")
+	t := terminal.New(in, out, errw)
+	t.Program = args[0]
+	t.Build = terminal.Build{Version: Version, Commit: Commit, SQLWorker: SQLWorker}
+	installed.FindDrivers(t, "")
+	installed.HostAsUser(t, "")
 	ctx, stop := interruptible(t)
 	defer stop()
-	name, rest := calledAs(args)
+	name, rest := seatunnel.CalledAs(args)
 	switch name {
 	case "seatunnel":
-		return compat(ctx, t, rest)
+		return seatunnel.Client(ctx, t, rest)
 	case "seatunnel-connector":
-		return compatConnector(ctx, t, rest)
+		return seatunnel.Connector(ctx, t, rest)
 	case "seatunnel-cluster":
-		return compatCluster(ctx, t, rest)
+		return seatunnel.Cluster(ctx, t, rest)
 	case "stop-seatunnel-cluster":
-		return compatStop(ctx, t, rest)
+		return seatunnel.StopCluster(ctx, t, rest)
 	}
 	root := rootCommand(t)
 	root.SetArgs(rest)
 	root.SetIn(in)
-	root.SetOut(t.out)
-	root.SetErr(t.err)
+	root.SetOut(t.Out)
+	root.SetErr(t.Err)
 	err := root.ExecuteContext(ctx)
 	if err == nil {
-		return exitOK
+		return exit.OK
 	}
-	var c coded
+	var c exit.Error
 	if !errors.As(err, &c) {
-		c = coded{exitFailed, err}
+		c = exit.Error{Code: exit.Failed, Err: err}
 	}
-	if c.err != nil {
-		t.say("error:", err)
+	if c.Err != nil {
+		t.Say("error:", err)
 	}
-	return c.code
+	return c.Code
 }
 
 // interruptible returns a context that the first Ctrl-C or SIGTERM cancels; the second one ends the
 // process immediately.
-func interruptible(t *terminal) (context.Context, func()) {
+func interruptible(t *terminal.Terminal) (context.Context, func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	ch := make(chan os.Signal, 2)
 	signal.Notify(ch, os.Interrupt, syscall.SIGTERM)
 	go func() {
 		for s := range ch {
-			if f := t.onInterrupt.Load(); f != nil && s == os.Interrupt {
+			if f := t.OnInterrupt.Load(); f != nil && s == os.Interrupt {
 				(*f)()
 				continue
 			}
 			if ctx.Err() != nil {
-				os.Exit(exitSignal)
+				os.Exit(exit.Signal)
 			}
 			if number, ok := s.(syscall.Signal); ok {
-				t.signal.Store(int32(number))
+				t.Signal.Store(int32(number))
 			}
-			t.home()
-			fmt.Fprintln(t.err, "stopping… (press Ctrl-C again to quit immediately)")
+			t.Home()
+			fmt.Fprintln(t.Err, "stopping… (press Ctrl-C again to quit immediately)")
 			cancel()
 		}
 	}()
@@ -130,7 +95,7 @@ func interruptible(t *terminal) (context.Context, func()) {
 	}
 }
 
-func rootCommand(t *terminal) *cobra.Command {
+func rootCommand(t *terminal.Terminal) *cobra.Command {
 	root := &cobra.Command{
 		Use:           "seikan",
 		Short:         "Moves data between systems; runs SeaTunnel job files",
@@ -139,18 +104,22 @@ func rootCommand(t *terminal) *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Version:       Version + " (" + Commit + ")",
-		Args:          knownCommand,
+		Args:          cmdline.KnownCommand,
 		RunE:          func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
-		return coded{exitUsage, fmt.Errorf("%w; see %s --help", err, c.CommandPath())}
+		return exit.Error{Code: exit.Usage, Err: fmt.Errorf("%w; see %s --help", err, c.CommandPath())}
 	})
 	addCommands(root, t)
-	usageErrors(root)
+	cmdline.UsageErrors(root)
 	return root
 }
 
 // Root returns the tree of native commands, for generators of manual pages and completions.
 func Root() *cobra.Command {
-	return rootCommand(newTerminal(strings.NewReader(""), io.Discard, io.Discard))
+	return rootCommand(terminal.New(strings.NewReader(""), io.Discard, io.Discard))
 }
+
+// SQLWorker is the command that starts this program as a worker for users' queries. Only the program itself sets it: in
+// tests, which are other programs, queries run in the process that asks.
+var SQLWorker []string

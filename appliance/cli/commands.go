@@ -2,24 +2,45 @@ package cli
 
 import (
 	"github.com/spf13/cobra"
+
+	"seikan/appliance/cli/alertcmd"
+	"seikan/appliance/cli/backupcmd"
+	"seikan/appliance/cli/checkcmd"
+	"seikan/appliance/cli/clustercmd"
+	"seikan/appliance/cli/cmdline"
+	"seikan/appliance/cli/connectioncmd"
+	"seikan/appliance/cli/connectorscmd"
+	"seikan/appliance/cli/copycmd"
+	"seikan/appliance/cli/docscmd"
+	"seikan/appliance/cli/doctorcmd"
+	"seikan/appliance/cli/jobscmd"
+	"seikan/appliance/cli/runcmd"
+	"seikan/appliance/cli/schedulecmd"
+	"seikan/appliance/cli/servercmd"
+	"seikan/appliance/cli/setupcmd"
+	"seikan/appliance/cli/sqlcmd"
+	"seikan/appliance/cli/terminal"
+	"seikan/appliance/cli/usercmd"
+	"seikan/appliance/cli/verifycmd"
 )
 
 // addCommands adds the native commands, grouped by task; cobra adds completion.
-func addCommands(root *cobra.Command, t *terminal) {
-	addGroup(root, "Move data",
-		copyCommand(t), lookCommand(t), runCommand(t), verifyCommand(t), scheduleCommand(t), jobCommand(t, "jobs"))
-	addGroup(root, "Write job files",
-		initCommand(t), checkCommand(t), testCommand(t), connectorsCommand(t), connectionCommand(t),
-		shadeCommand(t, "encrypt"), shadeCommand(t, "decrypt"))
-	addGroup(root, "Run jobs on a cluster",
-		devCommand(t), applyCommand(t), exportCommand(t), alertCommand(t), sqlCommand(t))
-	about := addGroup(root, "About this program", versionCommand(t))
+func addCommands(root *cobra.Command, t *terminal.Terminal) {
+	cmdline.AddGroup(root, "Move data",
+		copycmd.Command(t), copycmd.LookCommand(t), runcmd.Command(t), verifycmd.Command(t), schedulecmd.Command(t), jobscmd.Command(t, "jobs"))
+	cmdline.AddGroup(root, "Write job files",
+		copycmd.InitCommand(t), checkcmd.Command(t), checkcmd.JobTestCommand(t), connectorscmd.Command(t), connectioncmd.Command(t),
+		checkcmd.ShadeCommand(t, "encrypt"), checkcmd.ShadeCommand(t, "decrypt"))
+	cmdline.AddGroup(root, "Run jobs on a cluster",
+		servercmd.DevCommand(t), jobscmd.ApplyCommand(t), jobscmd.ExportCommand(t), alertcmd.Command(t), sqlcmd.Command(t))
+	about := cmdline.AddGroup(root, "About this program", versionCommand(t))
 	root.SetHelpCommandGroupID(about)
 	root.SetCompletionCommandGroupID(about)
-	addGroup(root, "Administration",
-		setupCommand(t), serverCommand(t), doctorCommand(t), clusterCommand(t), nodeCommand(t), userCommand(t), configCommand(t),
-		backupCommand(t), checkpointCommand(t), supportBundleCommand(t))
-	root.AddCommand(asOtherName(restoreStateCommand(t), "restore", "backup restore"), docsCommand(t, Root), sqlWorkerCommand(), setupStepCommand(t))
-	root.AddCommand(jobCommand(t, "job"))
+	cmdline.AddGroup(root, "Administration",
+		setupcmd.Command(t), servercmd.Command(t), doctorcmd.Command(t), clustercmd.Command(t), clustercmd.NodeCommand(t), usercmd.Command(t),
+		doctorcmd.ConfigCommand(t), backupcmd.Command(t), backupcmd.CheckpointCommand(t), doctorcmd.SupportBundleCommand(t))
+	root.AddCommand(cmdline.AsOtherName(backupcmd.RestoreCommand(t), "restore", "backup restore"), docscmd.Command(t, Root), sqlcmd.WorkerCommand(),
+		setupcmd.StepCommand(t))
+	root.AddCommand(jobscmd.Command(t, "job"))
 	addHelp(root, t)
 }

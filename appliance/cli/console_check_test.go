@@ -13,6 +13,8 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"seikan/appliance/cli/checkcmd"
+	"seikan/appliance/cli/clitest"
 	consoleapi "seikan/web/api"
 )
 
@@ -48,8 +50,8 @@ func TestTheEditorReportsWhatCheckReports(t *testing.T) {
 			if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			term, _, errs := capture()
-			err := checkFile(t.Context(), term, path, checkOptions{})
+			term, _, errs := clitest.Capture()
+			err := checkcmd.File(t.Context(), term, path, checkcmd.Options{})
 			var want []string
 			for _, m := range printed.FindAllStringSubmatch(errs.String(), -1) {
 				want = append(want, m[1]+m[2])

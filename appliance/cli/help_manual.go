@@ -7,13 +7,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"seikan/appliance/cli/terminal"
 	"seikan/web/manual"
 )
 
 const manualWidth = 100 // columns of text, unless the terminal is narrower
 
 // addHelp adds cobra's help command, and makes it look in the manual for whatever is not a command.
-func addHelp(root *cobra.Command, t *terminal) {
+func addHelp(root *cobra.Command, t *terminal.Terminal) {
 	root.InitDefaultHelpCmd()
 	commands := root.Commands()
 	help := commands[len(commands)-1] // commands are not sorted
@@ -35,22 +36,22 @@ func addHelp(root *cobra.Command, t *terminal) {
 }
 
 // printManual prints the page or section with an address, the section that clearly answers a question, or a list of those that may.
-func printManual(t *terminal, question string) error {
-	width := min(cmp.Or(t.out.width(), manualWidth), manualWidth)
+func printManual(t *terminal.Terminal, question string) error {
+	width := min(cmp.Or(t.Out.Width(), manualWidth), manualWidth)
 	if page, anchor, ok := manual.Resolve(question); ok {
-		fmt.Fprint(t.out, page.Plain(anchor, width))
+		fmt.Fprint(t.Out, page.Plain(anchor, width))
 		return nil
 	}
 	found := manual.Search(question, manual.ShortList)
 	if len(found) == 0 {
-		fmt.Fprintf(t.out, "The manual has nothing about %q. seikan --help lists the commands, and these are the pages:\n", question)
+		fmt.Fprintf(t.Out, "The manual has nothing about %q. seikan --help lists the commands, and these are the pages:\n", question)
 		for _, p := range manual.Pages() {
-			fmt.Fprintf(t.out, "  %-48s %s\n", manual.Command(p.Name, ""), p.Title)
+			fmt.Fprintf(t.Out, "  %-48s %s\n", manual.Command(p.Name, ""), p.Title)
 		}
 		return nil
 	}
 	if best := found[0]; best.Wins {
-		fmt.Fprintf(t.out, "%s\nFrom the page %q: %s\n", best.Plain(width), best.Page.Title, manual.Command(best.Page.Name, ""))
+		fmt.Fprintf(t.Out, "%s\nFrom the page %q: %s\n", best.Plain(width), best.Page.Title, manual.Command(best.Page.Name, ""))
 		listSections(t, "\nSee also:", found[1:], width)
 		return nil
 	}
@@ -59,10 +60,10 @@ func printManual(t *terminal, question string) error {
 }
 
 // listSections prints the title of each section, a line of its text, and the command that prints all of it.
-func listSections(t *terminal, heading string, found []manual.Match, width int) {
+func listSections(t *terminal.Terminal, heading string, found []manual.Match, width int) {
 	const indent = "    "
 	if len(found) > 0 {
-		fmt.Fprintln(t.out, heading)
+		fmt.Fprintln(t.Out, heading)
 	}
 	for _, m := range found {
 		title, anchor := m.Page.Title, ""
@@ -70,10 +71,10 @@ func listSections(t *terminal, heading string, found []manual.Match, width int) 
 			title += ": " + m.Section.Title
 			anchor = m.Section.Anchor
 		}
-		fmt.Fprintf(t.out, "\n%s\n", title)
+		fmt.Fprintf(t.Out, "\n%s\n", title)
 		if line := m.Excerpt(width - len(indent)); line != "" {
-			fmt.Fprintln(t.out, indent+line)
+			fmt.Fprintln(t.Out, indent+line)
 		}
-		fmt.Fprintln(t.out, indent+manual.Command(m.Page.Name, anchor))
+		fmt.Fprintln(t.Out, indent+manual.Command(m.Page.Name, anchor))
 	}
 }

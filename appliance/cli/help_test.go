@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"seikan/appliance/cli"
+	"seikan/appliance/cli/cmdline"
 )
 
 // eachCommand calls f with c and every command below it.
@@ -76,8 +77,8 @@ func TestOtherNamesAreHiddenAndComplete(t *testing.T) {
 	} {
 		path, _, _ := strings.Cut(current, " -")
 		old, shown := commandAt(t, other), commandAt(t, path)
-		if !old.Hidden || shown.Hidden || cli.CurrentName(old) != "seikan "+current {
-			t.Errorf("%s is not a hidden name of %s, but of %q", other, current, cli.CurrentName(old))
+		if !old.Hidden || shown.Hidden || cmdline.CurrentName(old) != "seikan "+current {
+			t.Errorf("%s is not a hidden name of %s, but of %q", other, current, cmdline.CurrentName(old))
 		}
 		old.LocalFlags().VisitAll(func(f *pflag.Flag) {
 			if !f.Hidden && shown.Flag(f.Name) == nil {
@@ -92,7 +93,7 @@ func TestHelpExamplesAreValid(t *testing.T) {
 	t.Parallel()
 	var hidden []string
 	eachCommand(cli.Root(), func(c *cobra.Command) {
-		if cli.CurrentName(c) != "" {
+		if cmdline.CurrentName(c) != "" {
 			hidden = append(hidden, c.CommandPath()+" ")
 		}
 	})

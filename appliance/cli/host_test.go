@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/cli/exit"
+	"seikan/appliance/cli/installed"
 	"seikan/appliance/config"
 	"seikan/appliance/support/supporttest"
 	"seikan/appliance/testbed/lacking"
@@ -50,17 +52,17 @@ func TestCommandsExamineTheUnitsInUse(t *testing.T) {
 		"the unit seikan by name": {idle + shown("seikan-worker", "active", "enabled"), "", true, "", []string{""}},
 	} {
 		h.systemd(c.states)
-		nodes, err := hostNodes(t.Context(), config.Options{Role: config.Role(c.role)}, c.instance, c.said)
+		nodes, err := installed.Nodes(t.Context(), config.Options{Role: config.Role(c.role)}, c.instance, c.said)
 		var got []string
 		for _, n := range nodes {
-			got = append(got, n.unit)
+			got = append(got, n.Unit)
 		}
 		if err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("%s: %q, %v, want %q", name, got, err, c.want)
 		}
 	}
 	h.systemd("")
-	if _, err := hostNodes(t.Context(), config.Options{}, "b", true); err == nil || !strings.Contains(err.Error(), "expected one of a") {
+	if _, err := installed.Nodes(t.Context(), config.Options{}, "b", true); err == nil || !strings.Contains(err.Error(), "expected one of a") {
 		t.Errorf("an instance that is not there: %v", err)
 	}
 }
@@ -77,7 +79,7 @@ func TestSupportBundleHoldsTheLogsOfEveryUnit(t *testing.T) {
 	h.file("instances/a/seatunnel.yaml", "seatunnel:\n  engine:\n    event-report-http: {url: \"http://h/\", headers: {X: \"${env:REPORT}\"}}\n")
 	h.file("instances/a/environment", "REPORT="+secret+"-environment\n")
 	log := func(name, text string) {
-		path := filepath.Join(packages.Logs, name)
+		path := filepath.Join(installed.Packages.Logs, name)
 		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), 0o600)); err != nil {
 			t.Fatal(err)
 		}
@@ -109,8 +111,8 @@ func TestSupportBundleHoldsTheLogsOfEveryUnit(t *testing.T) {
 // TestSetupNeedsPortsForSeparateRoles: a worker that looked for its master at a worker's port would never find it.
 func TestSetupNeedsPortsForSeparateRoles(t *testing.T) {
 	h := newPackagedHost(t)
-	h.run(exitUsage, "expected HOST:PORT", "setup", "--force", "--role", "worker", "--member", "m1", "--member", "w1")
-	h.run(exitUsage, "would use 5801", "setup", "--force", "--role", "master", "--member", "m1:5801", "--member", "w1")
+	h.run(exit.Usage, "expected HOST:PORT", "setup", "--force", "--role", "worker", "--member", "m1", "--member", "w1")
+	h.run(exit.Usage, "would use 5801", "setup", "--force", "--role", "master", "--member", "m1:5801", "--member", "w1")
 	h.run(0, "next: ", "setup", "--force", "--role", "worker", "--member", "m1:5801", "--member", "w1:5802")
 	h.run(0, "next: ", "setup", "--force", "--role", "master", "--member", "m1", "--member", "w1", "--port", "5801")
 	h.run(0, "next: ", "setup", "--force", "--member", "n1", "--member", "n2")
@@ -119,7 +121,7 @@ func TestSetupNeedsPortsForSeparateRoles(t *testing.T) {
 func TestRootDoesNotWriteToTheStateOfAnotherUser(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	if err := checkOwner(dir); err != nil {
+	if err := installed.CheckOwner(dir); err != nil {
 		t.Errorf("one's own state: %v", err)
 	}
 	if os.Geteuid() != 0 {
@@ -128,8 +130,8 @@ func TestRootDoesNotWriteToTheStateOfAnotherUser(t *testing.T) {
 	if err := os.Chown(dir, 65534, 65534); err != nil {
 		t.Fatal(err)
 	}
-	var c coded
-	if err := checkOwner(dir); !errors.As(err, &c) || c.code != exitUsage || !strings.Contains(err.Error(), "runuser -u ") {
+	var c exit.Error
+	if err := installed.CheckOwner(dir); !errors.As(err, &c) || c.Code != exit.Usage || !strings.Contains(err.Error(), "runuser -u ") {
 		t.Errorf("%v", err)
 	}
 }
@@ -139,18 +141,18 @@ func TestPackagedNodeMustStartThroughItsUnit(t *testing.T) {
 	h := newPackagedHost(t)
 	t.Setenv("INVOCATION_ID", "")
 	t.Setenv("LOGS_DIRECTORY", "")
-	h.run(exitFailed, "`sudo systemctl enable --now seikan`", "server")
-	h.run(exitFailed, "`sudo systemctl enable --now seikan-worker`", "seatunnel-cluster.sh", "-d", "-r", "worker")
-	h.run(exitOK, "the configuration is valid", "server", "--check")
+	h.run(exit.Failed, "`sudo systemctl enable --now seikan`", "server")
+	h.run(exit.Failed, "`sudo systemctl enable --now seikan-worker`", "seatunnel-cluster.sh", "-d", "-r", "worker")
+	h.run(exit.OK, "the configuration is valid", "server", "--check")
 	h.file("hazelcast-client.yaml", "hazelcast-client:\n  connection-strategy: {connection-retry: {cluster-connect-timeout-millis: 100}}\n  network: {cluster-members: ['127.0.0.1:1']}\n")
-	h.run(exitFailed, "is the cluster started (systemctl enable --now seikan)?", "seatunnel.sh", "-l")
-	if err := refuseManualStart(config.Options{Home: t.TempDir()}); err != nil {
+	h.run(exit.Failed, "is the cluster started (systemctl enable --now seikan)?", "seatunnel.sh", "-l")
+	if err := installed.RefuseManualStart(config.Options{Home: t.TempDir()}); err != nil {
 		t.Errorf("a home of one's own: %v", err)
 	}
 
 	state := filepath.Join(h.dir, "beside")
 	t.Setenv("SEIKAN_STATE_DIR", state)
-	if err := refuseManualStart(config.Options{}); err != nil {
+	if err := installed.RefuseManualStart(config.Options{}); err != nil {
 		t.Errorf("a node with a state of its own: %v", err)
 	}
 	if cfg, _ := config.Load(config.Options{}); !strings.HasPrefix(cfg.Logs.Dir, state) {

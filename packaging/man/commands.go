@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra/doc"
 
 	"seikan/appliance/cli"
+	"seikan/appliance/cli/cmdline"
 )
 
 // administrative commands stand in section 8: they are for whoever runs a node.
@@ -36,7 +37,7 @@ func (b book) commandPages() ([]page, error) {
 	var pages []page
 	var walk func(*cobra.Command) error
 	walk = func(c *cobra.Command) error {
-		internal := c.HasParent() && !c.IsAvailableCommand() && cli.CurrentName(c) == ""
+		internal := c.HasParent() && !c.IsAvailableCommand() && cmdline.CurrentName(c) == ""
 		if c.Name() == "completion" || c.Name() == "help" || internal {
 			return nil
 		}

@@ -60,7 +60,7 @@ func TestAbilitiesAreResolvedOnce(t *testing.T) {
 func TestNoPrivateAbilities(t *testing.T) {
 	t.Parallel()
 	users := []string{"engine/plan", "engine/runtime", "engine/manage", "appliance/cli", "appliance/local", "appliance/node", "web/api"}
-	unrelated := []string{"Handler", "Placer", "interface{Unwrap() []error}"} // no plugin implements them
+	unrelated := []string{"Follower", "Handler", "Placer", "interface{Unwrap() []error}"} // no plugin implements them
 	declared := map[string]map[string]bool{}
 	for _, file := range sources(t) {
 		folder := file.folder()

@@ -8,7 +8,7 @@ import (
 
 // startGatherers are the files that may ask feed.Decide. Each gathers facts and carries out the outcome.
 var startGatherers = []string{
-	"appliance/cli/run_last.go",
+	"appliance/cli/runcmd/last.go",
 	"engine/manage/jobs/plan.go",
 	"engine/manage/schedule/decide.go",
 	"engine/manage/submit/claim.go",
