@@ -22,7 +22,8 @@ var repository = os.DirFS("../..")
 func TestEveryLinkLeadsSomewhere(t *testing.T) {
 	t.Parallel()
 	links := 0
-	others := []string{"README.md", ".github/CONTRIBUTING.md", ".github/ARCHITECTURE.md", "appliance/testbed/README.md", "web/docs/llms.txt"}
+	others := []string{"README.md", ".github/CONTRIBUTING.md", ".github/ARCHITECTURE.md", ".github/RELEASING.md",
+		"engine/DESIGN.md", "appliance/testbed/README.md", "web/docs/llms.txt"}
 	for _, page := range append(pages(t), others...) {
 		for _, l := range linksOf(t, page) {
 			links++

@@ -10,7 +10,7 @@ import (
 
 // guides are the pages that lead through the code.
 var guides = []string{
-	".github/ARCHITECTURE.md", ".github/CONTRIBUTING.md",
+	".github/ARCHITECTURE.md", ".github/CONTRIBUTING.md", ".github/RELEASING.md",
 	"engine/DESIGN.md", "engine/transform/expr/DESIGN.md", "db/DESIGN.md",
 }
 
