@@ -117,6 +117,6 @@ func fill(row, values [][]byte) {
 }
 
 var (
-	_ cdc.Log        = (*stream)(nil)
-	_ cdc.PartialLog = (*database)(nil)
+	_ cdc.ReusableLog = (*stream)(nil)
+	_ cdc.PartialLog  = (*database)(nil)
 )

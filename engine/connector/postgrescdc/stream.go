@@ -41,6 +41,7 @@ type stream struct {
 	confirmed atomic.Uint64
 	askedAt   atomic.Uint64 // how far the server had sent its log when it asked for a status update; 0 once that is answered
 	statusDue chan struct{} // the server has asked for a status update, or there is an offset to confirm
+	recheck   atomic.Bool   // the next query of the catalog is due
 
 	layouts []*layout // of the rows of each table, as of the event that Next has returned
 }
@@ -129,6 +130,9 @@ func (s *stream) Confirm(at cdc.Offset) {
 		s.requestStatusUpdate()
 	}
 }
+
+// Recheck implements cdc.ReusableLog.
+func (s *stream) Recheck() { s.recheck.Store(true) }
 
 func (s *stream) requestStatusUpdate() {
 	select {

@@ -126,7 +126,7 @@ func (r *receiver) refresh(table int) error {
 
 // compare is called between transactions. It polls the catalog, and reports the differences that the log has reached.
 func (r *receiver) compare() error {
-	if time.Now().After(r.poll) {
+	if r.s.recheck.Swap(false) || time.Now().After(r.poll) {
 		if err := r.query(0, len(r.tables)); err != nil {
 			return err
 		}

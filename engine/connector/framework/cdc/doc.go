@@ -9,7 +9,8 @@
 //
 //   - A section is a stretch of the log, read as one split for all tables. It ends where something changes that all
 //     nodes must know, such as the columns of a table. The enumerator then makes the next section (nextsection.go).
-//   - A follower reads one section (follower.go), over one connection at a time (session.go).
+//   - A follower reads one section (follower.go), over one connection at a time (session.go). The next
+//     section may take over the connection (keptlog.go).
 //   - A window holds the rows of all tables between two positions in the log (collector.go).
 //   - An incident is something that the log cannot express as rows, such as TRUNCATE (incidents.go). It changes the
 //     state of its table (tablestate.go).

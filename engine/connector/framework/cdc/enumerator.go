@@ -57,6 +57,7 @@ type enumerator struct {
 	outdated bool              // the job needs a new plan
 	caughtUp bool              // Next is not issued, because the cutover begins
 	log      *slog.Logger
+	keeper   *logKeeper
 
 	confirmed bool            // Replica.AwaitPrimary has succeeded
 	swappable map[string]bool // by table, the last result of canSwap
@@ -65,6 +66,8 @@ type enumerator struct {
 
 func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
 	e := &enumerator{source: s, task: task, log: cmp.Or(task.Log, slog.New(slog.DiscardHandler)), swappable: map[string]bool{}}
+	e.keeper = &logKeeper{attempt: task.Attempt}
+	s.keeper.Store(e.keeper)
 	if state == nil {
 		e.align(task.Attempt == 1)
 		e.noteNarrowed()
@@ -150,6 +153,7 @@ func (e *enumerator) clearsAtStart(t *record.Schema) bool {
 
 // read begins to read tables.
 func (e *enumerator) read(ctx context.Context, tables []*record.Schema) error {
+	e.keeper.drop() // a log that nobody reads would delay a shutdown of its server for hours
 	e.Reading = nil
 	e.Plan = nil
 	e.Planned = false
@@ -374,6 +378,7 @@ func (e *enumerator) Snapshot() (plugin.State, error) {
 }
 
 func (e *enumerator) Close() error {
+	e.keeper.close()
 	if e.snapshot == nil {
 		return nil
 	}

@@ -51,7 +51,7 @@ type follower struct {
 	ended  sync.WaitGroup
 
 	mu        sync.Mutex // guards log and confirmed
-	log       Log        // nil between sessions
+	log       *openLog   // nil between sessions
 	confirmed Offset
 }
 

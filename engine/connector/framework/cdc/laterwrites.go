@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"slices"
+
+	"seikan/engine/plugin"
+	"seikan/engine/record"
 )
 
 // Replica is a Database whose server may apply the changes of a primary.
@@ -24,12 +27,7 @@ func (e *enumerator) LaterWrites(ctx context.Context) (writes map[string]int64, 
 		}
 		e.confirmed = true // it may take a whole heartbeat period, and the writers were stopped before the cutover
 	}
-	log, err := e.source.db.Open(ctx, e.Next.From.Offset, e.Next.Tables)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, log.Close()) }()
-	if writes, err = countWrites(ctx, e.source.db, log, e.Next); err != nil || e.source.pattern == nil {
+	if writes, err = e.loggedWrites(ctx); err != nil || e.source.pattern == nil {
 		return writes, err
 	}
 	var known []string
@@ -43,42 +41,77 @@ func (e *enumerator) LaterWrites(ctx context.Context) (writes map[string]int64, 
 	return writes, err
 }
 
-// countWrites reads a log to its present end. A table that has changed without row events has the count 0.
-func countWrites(ctx context.Context, db Database, log Log, from *section) (map[string]int64, error) {
-	end, err := db.End(ctx)
-	writes := map[string]int64{}
-	mustPostpone := true
-	for at := from.From.Offset; err == nil; {
-		var e *Event
-		if e, err = log.Next(ctx, pollTimeout); err != nil {
-			break
+// loggedWrites returns the result of LaterWrites for the tables of the next section.
+func (e *enumerator) loggedWrites(ctx context.Context) (map[string]int64, error) {
+	from := e.Next.From.Offset
+	log, err := e.keeper.open(ctx, e.source.db, from, e.Next.Tables)
+	if err != nil {
+		return nil, err
+	}
+	c := writeCounter{db: e.source.db, log: log, tables: e.Next.Tables, at: from, writes: map[string]int64{}}
+	err = c.count(ctx)
+	switch {
+	case err == nil && len(c.writes) == 0:
+		return c.writes, e.keeper.keep(log, from)
+	case err != nil && log.reused && ctx.Err() == nil:
+		_ = log.Close() // the error of a new one counts
+		return e.loggedWrites(ctx)
+	}
+	return c.writes, errors.Join(err, log.Close())
+}
+
+// writeCounter counts the changed rows in a log. A table that has changed without row events has the count 0.
+type writeCounter struct {
+	db     Database
+	log    Log
+	tables []*record.Schema
+	at     Offset
+	writes map[string]int64
+}
+
+// count reads the log to its present end, and then to the changes that it has found in the catalog on the way.
+func (c *writeCounter) count(ctx context.Context) error {
+	for range 2 {
+		end, err := postponedEnd(ctx, c.db)
+		if err != nil {
+			return err
 		}
-		if e == nil && db.Reached(at, end) {
-			break
-		}
-		if e == nil {
-			continue
-		}
-		switch e.Kind {
-		case Begin:
-		case Commit, Idle:
-			at = e.Offset
-			if mustPostpone {
-				mustPostpone = false
-				end, err = postponedEnd(ctx, db)
-			}
-			if err == nil && db.Reached(at, end) {
-				return writes, nil
-			}
-		case Insert, Update, Delete:
-			writes[from.Tables[e.Table].Table()]++
-		default:
-			t := from.Tables[e.Table]
-			isUnchanged := e.Kind == Columns && e.Effect == 0 && t.SameRow(e.Schema)
-			if !isUnchanged {
-				writes[t.Table()] += 0
-			}
+		if err := c.readTo(ctx, end); err != nil {
+			return err
 		}
 	}
-	return writes, err
+	return nil
+}
+
+// readTo returns at the first transaction boundary that has reached end, or when a log that is there already has no event.
+func (c *writeCounter) readTo(ctx context.Context, end Offset) error {
+	for {
+		e, err := c.log.Next(ctx, plugin.Linger)
+		if err != nil {
+			return err
+		}
+		if e != nil {
+			c.add(e)
+		}
+		mayHaveArrived := e == nil || e.Kind == Commit || e.Kind == Idle
+		if mayHaveArrived && c.db.Reached(c.at, end) {
+			return nil
+		}
+	}
+}
+
+func (c *writeCounter) add(e *Event) {
+	switch e.Kind {
+	case Begin:
+	case Commit, Idle:
+		c.at = e.Offset
+	case Insert, Update, Delete:
+		c.writes[c.tables[e.Table].Table()]++
+	default:
+		t := c.tables[e.Table]
+		isUnchanged := e.Kind == Columns && e.Effect == 0 && t.SameRow(e.Schema)
+		if !isUnchanged {
+			c.writes[t.Table()] += 0
+		}
+	}
 }

@@ -14,7 +14,7 @@ import (
 // session reads a section over one connection to the log. After a lost connection, the follower starts another session.
 type session struct {
 	follower  *follower
-	log       Log
+	log       *openLog
 	collector *collector
 	growers   map[int]func(row [][]byte) (*record.Schema, error) // by table, see GrowingCapture
 
@@ -25,6 +25,7 @@ type session struct {
 	resuming      bool // the log has not yet repeated the transaction that an earlier session read in part
 	mustPostpone  bool // follower.postponeFinish is due at the next transaction boundary
 	clearing      bool // a TRUNCATE has been read, and the target must apply it before further rows
+	handsOver     bool // the section has ended where another may continue with the same log, see keptlog.go
 }
 
 // runSession opens the log and reads it. It returns nil at the end of the section.
@@ -33,11 +34,9 @@ func (f *follower) runSession(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	f.attach(log)
-	defer func() { err = errors.Join(err, f.detach()) }()
-	c, err := newCollector(f, log)
+	c, err := newCollector(f, log.Log)
 	if err != nil {
-		return err
+		return errors.Join(err, log.Close())
 	}
 	defer c.release()
 	f.skip = f.at.Skip
@@ -54,11 +53,23 @@ func (f *follower) runSession(ctx context.Context) (err error) {
 		mustPostpone:     f.finish != "",
 		clearing:         slices.ContainsFunc(f.at.Incidents, func(in incident) bool { return in.Cleared }),
 	}
+	f.attach(log)
+	defer func() { err = errors.Join(err, s.close()) }()
 	return s.run(ctx)
 }
 
+// close closes the connection, or hands it over.
+func (s *session) close() error {
+	f := s.follower
+	f.attach(nil)
+	if s.handsOver {
+		return f.keeper().keep(s.log, f.at.Offset)
+	}
+	return s.log.Close()
+}
+
 // openLog connects to the log. That ends any other session of the job, so a paused task waits: the next attempt may be reading.
-func (f *follower) openLog(ctx context.Context) (Log, error) {
+func (f *follower) openLog(ctx context.Context) (*openLog, error) {
 	const work = "connecting to the database's log"
 	gate := pause.From(ctx)
 	if err := gate.Begin(ctx, work); err != nil {
@@ -68,26 +79,19 @@ func (f *follower) openLog(ctx context.Context) (Log, error) {
 	if err := f.openCascades(ctx); err != nil {
 		return nil, err
 	}
-	return f.reader.source.db.Open(ctx, f.at.Offset, f.at.withOptions(f.section.Tables))
+	return f.keeper().open(ctx, f.reader.source.db, f.at.Offset, f.at.withOptions(f.section.Tables))
 }
 
-// attach makes log the connection that receives confirmations, and repeats the last one.
-func (f *follower) attach(log Log) {
+func (f *follower) keeper() *logKeeper { return f.reader.source.keeperOf(f.reader.task.Attempt) }
+
+// attach makes log the connection that receives confirmations, and repeats the last one. log may be nil.
+func (f *follower) attach(log *openLog) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.log = log
-	if f.confirmed != "" {
+	if log != nil && f.confirmed != "" {
 		log.Confirm(f.confirmed)
 	}
-}
-
-// detach closes the connection.
-func (f *follower) detach() error {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	log := f.log
-	f.log = nil
-	return log.Close()
 }
 
 // run handles events until the section ends. After an error, it still passes on the rows that it has collected,
@@ -107,7 +111,7 @@ func (s *session) run(ctx context.Context) error {
 			return errors.Join(err, s.collector.flush(ctx, nil))
 		}
 		if end != nil {
-			return s.endSection(ctx, end)
+			return s.endSection(ctx, end, e)
 		}
 		if s.shouldFlush(e, boundary) {
 			if err := s.collector.flush(ctx, nil); err != nil {
@@ -243,8 +247,12 @@ func (s *session) betweenTransactions(ctx context.Context, end *endReason) (*end
 	return nil, nil
 }
 
-// endSection passes on the last window of the section.
-func (s *session) endSection(ctx context.Context, end *endReason) error {
+// endSection passes on the last window of the section, whose last event may be nil.
+func (s *session) endSection(ctx context.Context, end *endReason, last *Event) error {
+	s.handsOver = end.Passed || end.CaughtUp != 0 // both end between two transactions
+	if last != nil && last.Kind == Begin {
+		s.log.unread = last
+	}
 	end.Fixed = s.follower.reader.fixedColumns()
 	return s.collector.flush(ctx, end)
 }

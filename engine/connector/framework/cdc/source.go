@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"sync/atomic"
 
 	"seikan/engine/format/changelog"
 	"seikan/engine/foundation/release"
@@ -94,6 +95,7 @@ type source struct {
 	cascades        cascadeTargets
 	earlier         bool                      // see Config
 	entries         map[string]*option.Values // see entriesByTable
+	keeper          atomic.Pointer[logKeeper] // of the newest enumerator
 
 	planned         map[string]*record.Schema // the tables of capture
 	visible         []*record.Schema          // the same without excluded columns
@@ -211,6 +213,7 @@ func (s *source) Release(ctx context.Context, saved bool) error {
 	if s.release == nil {
 		return nil
 	}
+	s.keeper.Load().drop()
 	return s.release(ctx, saved)
 }
 

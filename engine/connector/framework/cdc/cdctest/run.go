@@ -26,6 +26,8 @@ type Run struct {
 	Done bool
 	// Outdated indicates that the source wants a new plan.
 	Outdated bool
+	// CaughtUp indicates that the source has paused for its cutover.
+	CaughtUp bool
 
 	t          testing.TB
 	enumerator plugin.Enumerator
@@ -72,12 +74,24 @@ func Start(t testing.TB, name, block string, from *Saved) *Run {
 // StartJob is Start for a different job than Job.
 func StartJob(t testing.TB, job plugin.Job, name, block string, from *Saved) *Run {
 	t.Helper()
+	return start(t, job, plugintest.Task(t, 1), name, block, from)
+}
+
+// StartCutover is Start for an attempt that catches up and pauses.
+func StartCutover(t testing.TB, name, block string, from *Saved) *Run {
+	t.Helper()
+	task := plugintest.Task(t, 1)
+	task.Cutover = true
+	return start(t, Job, task, name, block, from)
+}
+
+func start(t testing.TB, job plugin.Job, task plugin.Task, name, block string, from *Saved) *Run {
+	t.Helper()
 	source, err := New(t, job, name, block)
 	if err != nil {
 		t.Fatal(err)
 	}
 	r := &Run{Source: source, t: t}
-	task := plugintest.Task(t, 1)
 	task.ExactlyOnce = true
 	var state *plugin.State
 	if from != nil {
@@ -140,6 +154,7 @@ func (r *Run) Step() ([]string, error) {
 		d, err := r.enumerator.Discover(ctx)
 		r.splits = append(r.splits, d.Splits...)
 		r.Done = d.Done
+		r.CaughtUp = d.CaughtUp
 		r.Outdated = r.Outdated || d.Replan
 		return nil, err
 	}
@@ -171,6 +186,21 @@ func (r *Run) Step() ([]string, error) {
 		err = plugin.ResolveEnumerator(r.enumerator).SplitListener.SplitsRead(ctx, []plugin.Split{done})
 	}
 	return rows, err
+}
+
+// LaterWrites lets a cutover catch up, and returns the writes that have followed.
+func (r *Run) LaterWrites() map[string]int64 {
+	r.t.Helper()
+	for !r.CaughtUp {
+		if _, err := r.Step(); err != nil {
+			r.t.Fatal(err)
+		}
+	}
+	writes, err := plugin.ResolveEnumerator(r.enumerator).ChangeEnumerator.LaterWrites(r.t.Context())
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return writes
 }
 
 // Checkpoint saves the state, and tells the reader that it is safe.
