@@ -36,9 +36,10 @@ func (t *pgTable) arrayTable(types map[string]string) *arrayTable {
 		}
 		arrays := t.s.Names(c.columns)
 		for i, name := range arrays {
-			arrays[i] = fmt.Sprintf("$%d::pg_catalog.%s[]", i+1, t.d.Quote(types[name]))
+			arrays[i] = fmt.Sprintf("unnest($%d::pg_catalog.%s[])", i+1, t.d.Quote(types[name]))
 		}
-		return "unnest(" + strings.Join(arrays, ", ") + ") k(" + c.names + ")"
+		// In a FROM clause, unnest would first copy each array into a store of tuples.
+		return "(SELECT " + strings.Join(arrays, ", ") + ") k(" + c.names + ")"
 	}
 	if a := (&arrayTable{t: t, rows: unnest(t.pgCopy), keys: unnest(t.keys)}); a.rows != "" && a.keys != "" {
 		return a
