@@ -24,6 +24,8 @@ type receiver struct {
 	xid           uint32    // of the current transaction
 	position      position  // within the current transaction
 	taken         takenKeys // by the current transaction
+	committed     uint64    // when the current transaction did, in microseconds on the server's clock
+	pace          readPacer
 
 	skipped *dialect.SkippedRow // not nil if only the beginning of the current message was read
 }
@@ -64,7 +66,9 @@ func (r *receiver) handleCopyData(message []byte) error {
 		}
 		return r.compare()
 	case 'w': // XLogData
-		in.take(24) // its place in the log, the end of the log, the clock of the server
+		in.take(16) // its place in the log, and the end of the log
+		age := time.Duration(in.uint64()-r.committed) * time.Microsecond
+		r.pace.behind = r.inTransaction && age > backlogAge
 		if in.short {
 			return errShort
 		}
@@ -84,6 +88,7 @@ func (r *receiver) handlePgoutput(in input) error {
 		number := in.uint32()
 		r.inTransaction = true
 		r.xid = number
+		r.committed = micros
 		r.position = position{Commit: at}
 		r.add(cdc.Event{Kind: cdc.Begin, Transaction: cdc.Transaction{Number: uint64(number), At: at.offset(), Time: epoch.Add(time.Duration(micros) * time.Microsecond)}})
 	case commitMessage:

@@ -16,6 +16,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/postgres"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/clock"
 	"seikan/engine/record"
 )
 
@@ -200,6 +201,11 @@ func (s *stream) receive(from lsn) error {
 			if err := r.sendChunk(); err != nil {
 				return err
 			}
+			if waits && gate.Drained() && r.pace.drained(time.Now()) {
+				if err := clock.Sleep(s.ctx, backlogPause); err != nil {
+					return err
+				}
+			}
 			if waits {
 				if err := s.conn.Conn().SetReadDeadline(time.Now().Add(receiveTimeout)); err != nil {
 					return err
@@ -216,6 +222,7 @@ func (s *stream) receive(from lsn) error {
 		switch m := message.(type) {
 		case *pgproto3.CopyData:
 			r.skipped = gate.TakeSkipped()
+			r.pace.received(len(m.Data))
 			if err := r.handleCopyData(m.Data); err != nil {
 				return err
 			}

@@ -47,6 +47,9 @@ func (g *MessageGate) TakeSkipped() *dialect.SkippedRow {
 	return skipped
 }
 
+// Drained reports whether the next Read has to ask the socket.
+func (g *MessageGate) Drained() bool { return g.in.Buffered() == 0 && len(g.short) == 0 }
+
 // Read implements io.Reader.
 func (g *MessageGate) Read(p []byte) (int, error) {
 	if g.passing == 0 && len(g.short) == 0 {
