@@ -45,19 +45,19 @@ func (l *loader) load(ctx context.Context, load warehouse.Load) error {
 
 // apply replaces and deletes rows by key. It is idempotent.
 func (l *loader) apply(ctx context.Context, load warehouse.Load) error {
-	stored, columns := storageOf(load.Table), load.Rows[0].Schema
+	stored := storageOf(load.Table)
 	if !stored.plain() && !stored.replaces() {
 		return retry.Permanent(advice.Errorf("upserts and deletes require a MergeTree or ReplacingMergeTree, but the engine is %s",
 			advice.Plain(stored.engine)))
 	}
-	var key []string
-	for _, c := range load.Key {
-		key = append(key, columns.Columns[c].Name)
-	}
+	key := keyNames(load)
 	// If the rows bring their own version, a later change may have a lower one. Without one, partitions have no order.
 	lastWins := stored.version == "" && !stored.partitioned
 	replacesByKey := stored.replaces() && warehouse.SameSet(key, load.Table.Key) && shardsBy(stored.shardingKey, key)
 	merges := replacesByKey && (lastWins || ownsVersion(load))
+	if merges && !slices.ContainsFunc(load.Rows, func(b *record.Batch) bool { return b.Kinds != nil }) {
+		return l.send(ctx, load, rand.Text(), false)
+	}
 	removed, err := load.Select(load.Key, func(_ int, kind record.RowKind) bool { return kind == record.Delete || !merges })
 	defer removed.Release()
 	switch {
@@ -87,6 +87,14 @@ func (l *loader) apply(ctx context.Context, load warehouse.Load) error {
 		refusal.Row = rows[refusal.Row]
 	}
 	return err
+}
+
+// keyNames returns the names of the columns of a load's key.
+func keyNames(load warehouse.Load) (names []string) {
+	for _, c := range load.Key {
+		names = append(names, load.Rows[0].Schema.Columns[c].Name)
+	}
+	return names
 }
 
 var operand = lazyregexp.New("`[^`]+`|\\b[A-Za-z_]\\w*\\(?")
@@ -131,7 +139,25 @@ func (l *loader) send(ctx context.Context, load warehouse.Load, token string, de
 	if err != nil {
 		return err
 	}
-	return refusal(l.insert(ctx, sql, token, nil, data...), load.Table)
+	var settings []string
+	if !deleted && isFolded(load) && sizeOf(data) >= unmergedBytes && !l.config.Has(mergeOnInsert) {
+		settings = []string{mergeOnInsert, "0"}
+	}
+	return refusal(l.insert(ctx, sql, token, settings, data...), load.Table)
+}
+
+// mergeOnInsert is the setting with which the server merges the rows of an insert. That doubles its work.
+const mergeOnInsert = "optimize_on_insert"
+
+// unmergedBytes is the size from which a folded load is not merged on insert. FINAL reads an unmerged part more slowly, and the
+// only part of a small table may stay for ever.
+const unmergedBytes = 8 << 20
+
+// isFolded reports whether merging the rows of a load would remove none, in the table or in another that gets them.
+func isFolded(load warehouse.Load) bool {
+	stored := storageOf(load.Table)
+	key := keyNames(load)
+	return key != nil && stored.replaces() && !stored.distributed && !stored.hasViews && warehouse.SameSet(key, load.Table.Key)
 }
 
 var violatedRow = lazyregexp.New(`is violated at row (\d+)`)

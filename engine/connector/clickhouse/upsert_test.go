@@ -3,6 +3,8 @@
 package clickhouse
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"seikan/appliance/testbed"
@@ -29,6 +31,21 @@ func TestAnUpsertErasesNoValuesUnasked(t *testing.T) {
 	s.Must(s.Writes(one, s.block("table = plain, primary_key = id, support_upsert = true, write_mode = replace")))
 	s.returns("SELECT count(), max(note) = '' FROM plain", "1 1")
 	s.Must(s.Writes(one, s.block("table = own, data_save_mode = DROP_DATA")))
+}
+
+// A part has the level 0 if the server has not merged it on insert.
+func TestALargeUpsertKeepsTheLastRowOfEachKey(t *testing.T) {
+	s := newSite(t)
+	const rows, width = 1000, unmergedBytes / 900
+	var input strings.Builder
+	for id := range rows {
+		fmt.Fprintf(&input, `{"id":%d,"name":"%s"}`+"\n", id, strings.Repeat("x", width))
+	}
+	input.WriteString(`{"id":7,"name":"last"}` + "\n")
+	s.sql("CREATE TABLE t (id Int64, name String) ENGINE = ReplacingMergeTree ORDER BY id", "SYSTEM STOP MERGES t", "INSERT INTO t VALUES (8, 'old')")
+	s.Must(s.Writes(input.String(), s.block("table = t, primary_key = id, support_upsert = true")))
+	s.returns("SELECT count(), countIf(name = 'last'), countIf(name = 'old') FROM t FINAL", fmt.Sprint(rows, 1, 0))
+	s.returns("SELECT rows FROM system.parts WHERE table = 't' AND level = 0 AND rows > 1", fmt.Sprint(rows))
 }
 
 func TestAnUpsertOfThePreviousReleaseContinuesAndReports(t *testing.T) {
