@@ -2,8 +2,11 @@ package warehouse
 
 import (
 	"encoding/binary"
+	"math"
 	"slices"
 	"strings"
+
+	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/cause"
@@ -63,6 +66,9 @@ func (b *binding) sameLayout(other *binding) bool {
 
 // lastPerKey replaces the batches of a load by batches with only the last row of each key.
 func lastPerKey(l Load) error {
+	if l.keysAscend() {
+		return nil
+	}
 	keep := make([][]bool, len(l.Rows))
 	for i, b := range l.Rows {
 		keep[i] = make([]bool, b.Rows())
@@ -79,6 +85,39 @@ func lastPerKey(l Load) error {
 		l.Rows[i] = kept
 	}
 	return nil
+}
+
+// keysAscend reports whether the load has only inserts, in strictly ascending order of the first column of their key. That is usual for
+// a table that is read along its key, and much cheaper to see than that no whole key repeats.
+func (l Load) keysAscend() bool {
+	last := int64(math.MinInt64)
+	for _, b := range l.Rows {
+		if b.Kinds != nil || len(l.Key) == 0 {
+			return false
+		}
+		ascends := false
+		switch column := b.Data.Column(l.Key[0]).(type) {
+		case *array.Int64:
+			last, ascends = ascendFrom(last, column.Int64Values())
+		case *array.Int32:
+			last, ascends = ascendFrom(last, column.Int32Values())
+		}
+		if !ascends {
+			return false
+		}
+	}
+	return true
+}
+
+// ascendFrom reports whether each value exceeds the one before, and returns the last.
+func ascendFrom[T int32 | int64](last int64, values []T) (int64, bool) {
+	for _, value := range values {
+		if int64(value) <= last {
+			return last, false
+		}
+		last = int64(value)
+	}
+	return last, true
 }
 
 // keyOf returns the keys of a batch of the load as texts. They are always whole, because a binding rejects null keys.
