@@ -19,6 +19,7 @@ type MisfitFinder interface {
 type ExaminedTable struct {
 	Schema *record.Schema
 	From   string // what follows FROM; its alias is tmp
+	Within string // a condition that limits the rows, or ""; only a dialect that is a Server gets one
 }
 
 // Misfit is a column whose values ask for another type than its usual one.

@@ -34,8 +34,11 @@ func (d server) Misfits(ctx context.Context, conn *sql.Conn, tables []dialect.Ex
 			}
 		}
 		if found != nil {
-			scans = append(scans, fmt.Sprintf("SELECT %d, CONCAT(%s) FROM %s WHERE %s",
-				len(scans), strings.Join(flags, ", "), t.From, strings.Join(filters, " OR ")))
+			where := strings.Join(filters, " OR ")
+			if t.Within != "" {
+				where = t.Within + " AND (" + where + ")"
+			}
+			scans = append(scans, fmt.Sprintf("SELECT %d, CONCAT(%s) FROM %s WHERE %s", len(scans), strings.Join(flags, ", "), t.From, where))
 			suspects = append(suspects, found)
 		}
 	}

@@ -76,7 +76,7 @@ func (s *Source) fitTypes(ctx context.Context, conn *sql.Conn, job plugin.Job) e
 	if d == nil {
 		return nil
 	}
-	misfits, err := d.Misfits(ctx, conn, s.examined(job))
+	misfits, err := s.findMisfits(ctx, conn, d, s.examined(job))
 	if err != nil {
 		return advice.Errorf("examining the values of the tables: %w", err)
 	}
