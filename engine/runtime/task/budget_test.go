@@ -239,7 +239,10 @@ func TestTheQueueHoldsWhatKeepsItsWriterBusy(t *testing.T) {
 		for _, c := range []struct {
 			held, want int64
 			fromLog    bool
-		}{{0, share, false}, {leastDepth, leastDepth, false}, {20 << 20, 10 << 20, false}, {1 << 30, share, false}, {leastDepth, share, true}} {
+		}{
+			{0, share, false}, {leastDepth, leastDepth, false}, {6 << 20, 6 << 20, false}, {20 << 20, 10 << 20, false},
+			{1 << 30, share, false}, {leastDepth, share, true},
+		} {
 			q := newQueue(NewBudget(share))
 			q.fitTo(c.held)
 			ctx, stop := context.WithCancel(t.Context())

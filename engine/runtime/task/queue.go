@@ -46,14 +46,18 @@ func newQueue(b *Budget) *queue {
 // leastDepth has room for the batch that is being written, and for two more.
 const leastDepth = 3 * plugin.BatchBytes
 
+// wholeDepth is the size up to which a queue has room for all that its writer collects. The writer then need not wait for a reader
+// that is only a little faster.
+const wholeDepth = 8 << 20
+
 // fitTo sizes the queue for a writer that collects held bytes before it writes them. A reader that fills the queue is the faster
-// side, so it supplies the second half of those bytes without much delay, and a longer queue would only take memory.
+// side, so it supplies the second half of many bytes without much delay, and a longer queue would only take memory.
 // A writer that holds less than leastDepth keeps the whole queue, which evens out its pauses.
 func (q *queue) fitTo(held int64) {
 	if held < leastDepth {
 		return
 	}
-	q.depth.Store(max(q.depth.Load(), held/2, leastDepth))
+	q.depth.Store(max(q.depth.Load(), held/2, min(held, wholeDepth)))
 }
 
 // isDeep reports whether the queue has enough to keep the writer busy.
