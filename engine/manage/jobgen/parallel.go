@@ -31,7 +31,15 @@ func (c Copy) parallelEnv(ctx context.Context, t table) []*conf.Field {
 	if err != nil || estimates[name] < leastParallelRows { // the job reports a source that fails
 		return c.Env
 	}
-	return append(slices.Clip(c.Env), conf.Entry("parallelism", min(max(runtime.GOMAXPROCS(0), 2), databaseReaders)))
+	return append(slices.Clip(c.Env), conf.Entry("parallelism", c.writers()))
+}
+
+// writers returns the parallelism of a large table. A writer of MySQL mostly waits for its server, so the processors here do not matter.
+func (c Copy) writers() int {
+	if to := c.To.server(); to != nil && to.Product == jdbcurl.MySQL {
+		return databaseReaders
+	}
+	return min(max(runtime.GOMAXPROCS(0), 2), databaseReaders)
 }
 
 // sharesSnapshot reports whether several readers see one state of the source without a lock.
@@ -43,12 +51,14 @@ func (c Copy) sharesSnapshot() bool {
 // takesAnyOrder reports whether a server gets all rows of a table, none of which can replace another or refer to it.
 func (c Copy) takesAnyOrder(t table) bool {
 	to := c.To.server()
-	if to == nil || (to.Product != jdbcurl.PostgreSQL && to.Product != jdbcurl.MySQL) || !t.stored.New {
+	isSQL := to != nil && (to.Product == jdbcurl.PostgreSQL || to.Product == jdbcurl.MySQL)
+	if (!isSQL && c.To.Scheme.Plugin != "Clickhouse") || !t.stored.New {
 		return false
 	}
 	unchanged := c.Query == "" && len(c.Types) == 0 && c.Choices.empty() && !hasKey(c.Env, plan.MaxRowsKey)
-	keepsKey := t.Source.Tables()[0].PrimaryKey != nil && len(c.Keys) == 0 && !c.To.sets("primary_keys")
+	keepsKey := t.Source.Tables()[0].PrimaryKey != nil && len(c.Keys) == 0 && !c.To.sets("primary_keys") && !c.To.sets("primary_key")
+	ownsTable := !c.To.sets("save_mode_create_template") // which may merge rows by other columns
 	// A limit of the rate applies to each reader.
 	limited := hasKey(c.Env, "read_limit") || hasKey(c.Env, "read_limit.rows_per_second") || hasKey(c.Env, "read_limit.bytes_per_second")
-	return t.Plugin == "Jdbc" && unchanged && keepsKey && !limited
+	return t.Plugin == "Jdbc" && unchanged && keepsKey && ownsTable && !limited
 }
