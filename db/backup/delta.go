@@ -11,8 +11,8 @@ import (
 	"io"
 )
 
-// pageSize is the unit in which a backup refers to its base. SQLite changes whole pages of this
-// size.
+// pageSize is the unit in which a backup refers to its base. SQLite's pages have this size or a
+// fraction of it.
 const pageSize = 4096
 
 // pageSum detects changed pages. It never leaves this process: hashes with secret seeds cost a

@@ -53,7 +53,7 @@ type Uploader struct {
 
 	Every   time.Duration // interval between checks for changes, at most 10 s; 0: 5 s
 	Timeout time.Duration // of one backup, plus a second for each MiB to upload; 0: five minutes
-	Dir     string        // for a temporary copy of the state; empty: the system's temporary directory
+	Dir     string        // for a temporary copy of a large state; empty: the system's temporary directory
 	Log     *slog.Logger
 	Clock   func() time.Time // nil means time.Now
 
