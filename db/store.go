@@ -77,8 +77,5 @@ type Rows struct {
 // the whole Write is refused with ErrGuard inside the error. Put guards first. It needs the table
 // guard(ok INTEGER NOT NULL CHECK(ok = 1)) of the first migration, which stays empty.
 func Guard(condition string, args ...any) []Statement {
-	return []Statement{
-		{SQL: "INSERT INTO guard(ok) SELECT COALESCE((" + condition + "), 0)", Args: args},
-		{SQL: "DELETE FROM guard"},
-	}
+	return []Statement{{SQL: "INSERT INTO guard(ok) SELECT 0 WHERE (" + condition + ") IS NOT 1", Args: args}}
 }

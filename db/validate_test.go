@@ -43,7 +43,7 @@ func TestGuardIsRecognized(t *testing.T) {
 	if err := db.CheckWrite(g); err != nil {
 		t.Error(err)
 	}
-	if !db.IsGuard(g[0].SQL) || db.IsGuard(g[1].SQL) {
+	if !db.IsGuard(g[0].SQL) || db.IsGuard("DELETE FROM guard") {
 		t.Error("IsGuard takes the wrong statement")
 	}
 }

@@ -91,7 +91,7 @@ const (
 
 // beginCheckpoints takes requests whose ID is that of the acknowledged checkpoint.
 func (j *Jobs) beginCheckpoints(ctx context.Context, requests []Checkpoint) ([]outcome[Checkpoint], error) {
-	op := j.newID()
+	op := j.newOp()
 	return guarded(ctx, j, "add its row", op, func(ctx context.Context) (d decision[[]outcome[Checkpoint]], err error) {
 		var asked, begun, acknowledged values
 		for i, c := range requests {
@@ -152,7 +152,7 @@ func (j *Jobs) CompleteCheckpoint(ctx context.Context, k Key, m Manifest) error 
 
 func (j *Jobs) completeCheckpoints(ctx context.Context, requests []Checkpoint) ([]outcome[struct{}], error) {
 	const newest = "NOT EXISTS (SELECT 1 FROM checkpoint WHERE job_id = column1 AND pipeline_id = column2 AND id > column3 AND status = 'COMPLETED')"
-	return guarded(ctx, j, "complete its row", j.newID(), func(ctx context.Context) (d decision[[]outcome[struct{}]], err error) {
+	return guarded(ctx, j, "complete its row", j.newOp(), func(ctx context.Context) (d decision[[]outcome[struct{}]], err error) {
 		var asked, keys, completed, settled values
 		for i, c := range requests {
 			asked = append(asked, c.row(int64(i)))
@@ -240,7 +240,7 @@ func acknowledge(keys values) []db.Statement {
 }
 
 func (j *Jobs) changeCheckpoint(ctx context.Context, what string, k Key, decide func(Checkpoint) ([]db.Statement, error)) error {
-	_, err := guarded(ctx, j, what+" "+k.String(), j.newID(), func(ctx context.Context) (d decision[struct{}], err error) {
+	_, err := guarded(ctx, j, what+" "+k.String(), j.newOp(), func(ctx context.Context) (d decision[struct{}], err error) {
 		c, err := j.Checkpoint(ctx, k)
 		if err == nil {
 			d.statements, err = decide(c)

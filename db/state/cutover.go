@@ -155,7 +155,7 @@ func (j *Jobs) IsCutOver(ctx context.Context, job Job) (bool, error) {
 // RequestCutover asks a running job to cut over, and returns the cutover. If one with the same options is under way, it returns
 // that one. The error is ErrConflict if the job is not running.
 func (j *Jobs) RequestCutover(ctx context.Context, jobID string, o CutoverOptions) (Cutover, error) {
-	return once(ctx, j, "request a cutover", j.newID(), func() (d decision[Cutover], err error) {
+	return once(ctx, j, "request a cutover", j.newOp(), func() (d decision[Cutover], err error) {
 		job, err := j.mustFind(ctx, jobID)
 		if err != nil {
 			return d, err

@@ -9,7 +9,7 @@ import (
 // TakeEpoch takes the next epoch for a new master. From then on, the writes of earlier masters
 // (InEpoch) are refused.
 func (j *Jobs) TakeEpoch(ctx context.Context, node string) (int64, error) {
-	return once(ctx, j, "take epoch", j.newID(), func() (d decision[int64], err error) {
+	return once(ctx, j, "take epoch", j.newOp(), func() (d decision[int64], err error) {
 		epoch, err := j.Epoch(ctx)
 		if err != nil {
 			return d, err

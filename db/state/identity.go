@@ -85,7 +85,7 @@ func (j *Jobs) IdentitiesCheckedBefore(ctx context.Context, before time.Time) ([
 // AdmitIdentity records a sign-in at a provider, and returns the name of the identity's user. A new identity gets a new user, named
 // id.User; if that name is taken, the error is ErrExists. A known identity keeps its user, whatever id.User is.
 func (j *Jobs) AdmitIdentity(ctx context.Context, by Actor, provider string, id Identity, c Confirmation) (string, error) {
-	return once(ctx, j, "sign in", j.newID(), func() (decision[string], error) {
+	return once(ctx, j, "sign in", j.newOp(), func() (decision[string], error) {
 		known, err := j.IdentityOf(ctx, id.Issuer, id.Subject)
 		if errors.Is(err, ErrNotFound) {
 			statements, err := j.addIdentity(ctx, by, provider, id, c)

@@ -365,7 +365,7 @@ type jobChange func(context.Context, *Job) ([]db.Statement, error)
 
 // change updates the row of one job, and returns the updated row.
 func (j *Jobs) change(ctx context.Context, what, id string, decide jobChange) (Job, error) {
-	op := j.newID()
+	op := j.newOp()
 	return guarded(ctx, j, what, op, func(ctx context.Context) (d decision[Job], err error) {
 		job, err := j.mustFind(ctx, id)
 		if err != nil {

@@ -5,6 +5,7 @@ package state
 
 import (
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"seikan/db"
@@ -35,6 +36,7 @@ type Jobs struct {
 	store    db.Store
 	clock    func() time.Time
 	newID    func() string
+	ops      *atomic.Uint32                   // see newOp
 	pause    func(failures int) time.Duration // nil: see runOperation
 	epoch    int64                            // 0: no fencing
 	failFast bool                             // see FailFast
@@ -45,7 +47,7 @@ type Jobs struct {
 // New returns the jobs of a store. clock gives the times that are written, newID the operation IDs
 // (RandomID, except in repeatable tests).
 func New(store db.Store, clock func() time.Time, newID func() string) *Jobs {
-	return &Jobs{store: store, clock: clock, newID: newID}
+	return &Jobs{store: store, clock: clock, newID: newID, ops: new(atomic.Uint32)}
 }
 
 // WithPause returns a copy that asks pause how long to wait before each retry, with its number from 1, instead of

@@ -59,9 +59,12 @@ func guarded[T any](ctx context.Context, j *Jobs, what, op string, decide func(c
 	})
 }
 
+// newOp returns the ID of an operation. It begins with a counter, so that consecutive operations change the same page of an index.
+func (j *Jobs) newOp() string { return fmt.Sprintf("%06x%s", j.ops.Add(1), j.newID()) }
+
 // do is once for an operation without a result.
 func (j *Jobs) do(ctx context.Context, what string, decide func() ([]db.Statement, error)) error {
-	_, err := once(ctx, j, what, j.newID(), func() (decision[struct{}], error) {
+	_, err := once(ctx, j, what, j.newOp(), func() (decision[struct{}], error) {
 		statements, err := decide()
 		return decision[struct{}]{statements: statements}, err
 	})

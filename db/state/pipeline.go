@@ -79,7 +79,7 @@ func (j *Jobs) PlaceAttempt(ctx context.Context, jobID string, id, after int64, 
 const settling = `{"settle":`
 
 func (j *Jobs) startAttempt(ctx context.Context, jobID string, id int64, after *int64, placement string, allowed time.Duration) (Pipeline, error) {
-	op := j.newID()
+	op := j.newOp()
 	return guarded(ctx, j, fmt.Sprintf("start pipeline %d of job %s", id, jobID), op, func(ctx context.Context) (d decision[Pipeline], err error) {
 		job, err := j.mustFind(ctx, jobID)
 		if err != nil {
@@ -132,7 +132,7 @@ func (j *Jobs) startAttempt(ctx context.Context, jobID string, id int64, after *
 // the end. reasons tells why the attempt ended early, if it did; each is recorded as an event.
 func (j *Jobs) SavePipeline(ctx context.Context, p Pipeline, reasons ...FailureReason) (Pipeline, error) {
 	p.Error = storable(p.Error)
-	op := j.newID()
+	op := j.newOp()
 	return guarded(ctx, j, fmt.Sprintf("save pipeline %d of job %s", p.ID, p.JobID), op, func(ctx context.Context) (d decision[Pipeline], err error) {
 		old, found, err := j.findPipeline(ctx, p.JobID, p.ID)
 		d.result = old

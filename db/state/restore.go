@@ -120,7 +120,7 @@ func (j *Jobs) AdoptCheckpoint(ctx context.Context, c Checkpoint) error {
 	if len(c.Manifest.Inline) > MaxInline {
 		c.Manifest.Inline = nil
 	}
-	op := j.newID()
+	op := j.newOp()
 	_, err := once(ctx, j, "adopt "+c.Key.String(), op, func() (d decision[struct{}], err error) {
 		job, err := j.mustFind(ctx, c.JobID)
 		if err != nil {

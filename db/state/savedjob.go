@@ -154,7 +154,7 @@ func (j *Jobs) IsContinuous(ctx context.Context, jobID string) (bool, error) {
 // SaveJob lets edit change a saved job, whose Version is 0 if it is new. A changed Job becomes the next version. A changed schedule
 // has its first start after now. edit is called again after a concurrent change. The cleanups are stored with a new version or Change.
 func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) error, cleanups ...Cleanup) (SavedJob, error) {
-	return once(ctx, j, "save job "+name, j.newID(), func() (d decision[SavedJob], err error) {
+	return once(ctx, j, "save job "+name, j.newOp(), func() (d decision[SavedJob], err error) {
 		old, err := j.SavedJob(ctx, name)
 		if err != nil && !errors.Is(err, ErrNotFound) {
 			return d, err
@@ -221,7 +221,7 @@ func (j *Jobs) SaveSchedule(ctx context.Context, to SavedJob) error {
 // ChangeSavedJob lets change modify a saved job, except for its Job. change is called again after a concurrent change. If it
 // returns an error, nothing is written.
 func (j *Jobs) ChangeSavedJob(ctx context.Context, name string, change func(*SavedJob) error) (SavedJob, error) {
-	return once(ctx, j, "change job "+name, j.newID(), func() (d decision[SavedJob], err error) {
+	return once(ctx, j, "change job "+name, j.newOp(), func() (d decision[SavedJob], err error) {
 		old, err := j.SavedJob(ctx, name)
 		if err = cmp.Or(err, CallerOf(ctx).Check(old.Owned())); err != nil {
 			return d, err
@@ -251,7 +251,7 @@ func (j *Jobs) AdvanceSavedJob(ctx context.Context, s SavedJob, run *Submit, fol
 		s.refuseStep()
 	}
 	ctx = WithPlannedStart(ctx, s)
-	op := j.newID()
+	op := j.newOp()
 	_, err := once(ctx, j, "start job "+s.Name, op, func() (d decision[struct{}], err error) {
 		var updates, events []db.Statement
 		for _, next := range append([]SavedJob{s}, followers...) {

@@ -98,7 +98,7 @@ func (j *Jobs) savedJobBriefs(ctx context.Context, names []string) (map[string]S
 // each job. decide is called again after a concurrent change, and the result is that of the change that was stored. If id is not
 // empty, it returns ErrRepeated for all but one of the calls with it that follow each other within minutes.
 func ChangeSavedJobs[T any](ctx context.Context, j *Jobs, id string, names []string, decide func(map[string]SavedJob) (BulkChange, T)) (T, error) {
-	return once(ctx, j, "change saved jobs", j.newID(), func() (d decision[T], err error) {
+	return once(ctx, j, "change saved jobs", j.newOp(), func() (d decision[T], err error) {
 		unique, err := j.claimRequest(ctx, id)
 		if err != nil {
 			return d, err

@@ -46,7 +46,7 @@ func (j *Jobs) SavedQueries(ctx context.Context) ([]SavedQuery, error) {
 // as it is stored.
 func (j *Jobs) SaveQuery(ctx context.Context, by Actor, q SavedQuery) (SavedQuery, error) {
 	q.Updated = time.UnixMilli(j.now().UnixMilli()).UTC()
-	return once(ctx, j, "save the query "+q.Name, j.newID(), func() (d decision[SavedQuery], err error) {
+	return once(ctx, j, "save the query "+q.Name, j.newOp(), func() (d decision[SavedQuery], err error) {
 		rows, err := j.query(ctx, `SELECT (SELECT id FROM saved_query WHERE user_name = ? AND name = ?), (SELECT count(*) FROM saved_query WHERE user_name = ?),
 			(SELECT count(*) FROM saved_query)`, q.User, q.Name, q.User)
 		if err != nil {
@@ -73,7 +73,7 @@ func (j *Jobs) SaveQuery(ctx context.Context, by Actor, q SavedQuery) (SavedQuer
 // ChangeQuery changes the name and the SQL of a saved query of a user, or of anybody if user is empty. It returns ErrExists if
 // its owner has another query of that name.
 func (j *Jobs) ChangeQuery(ctx context.Context, by Actor, id, user, name, sql string) (SavedQuery, error) {
-	return once(ctx, j, "save the query "+name, j.newID(), func() (d decision[SavedQuery], err error) {
+	return once(ctx, j, "save the query "+name, j.newOp(), func() (d decision[SavedQuery], err error) {
 		q, err := j.savedQuery(ctx, id, user)
 		if err != nil {
 			return d, err

@@ -157,7 +157,7 @@ func (j *Jobs) saveSchemaChange(found FoundSchemaChanges, old, c SchemaChange) (
 func (j *Jobs) DecideSchemaChanges(
 	ctx context.Context, jobID string, ids []string, choice schemachange.Decision,
 ) ([]SchemaChange, error) {
-	return once(ctx, j, "decide about schema changes", j.newID(), func() (d decision[[]SchemaChange], err error) {
+	return once(ctx, j, "decide about schema changes", j.newOp(), func() (d decision[[]SchemaChange], err error) {
 		all, err := j.SchemaChanges(ctx, jobID)
 		if err != nil {
 			return d, err

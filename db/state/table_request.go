@@ -111,7 +111,7 @@ type Resync struct {
 // RequestResync asks a job to copy a table again, see ResyncTargets. With prune, the rows that the source does not have are deleted from the
 // table's Prunes. A job that is stopped begins when it is restored. The request replaces a pending resync of the same table.
 func (j *Jobs) RequestResync(ctx context.Context, jobID, table string, prune bool) (Resync, error) {
-	return once(ctx, j, "request a resync", j.newID(), func() (d decision[Resync], err error) {
+	return once(ctx, j, "request a resync", j.newOp(), func() (d decision[Resync], err error) {
 		job, err := j.mustFind(ctx, jobID)
 		if err != nil {
 			return d, err

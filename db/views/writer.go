@@ -111,7 +111,7 @@ func open(path, engine string) (*Writer, error) {
 	if err := f.Close(); err != nil {
 		return nil, err
 	}
-	address, err := dsn(path, "rw", "journal_mode(WAL)", "synchronous(NORMAL)", "journal_size_limit(16777216)")
+	address, err := dsn(path, "rw", "synchronous(NORMAL)", "journal_size_limit(16777216)")
 	if err != nil {
 		return nil, err
 	}
@@ -120,6 +120,9 @@ func open(path, engine string) (*Writer, error) {
 		return nil, err
 	}
 	if w.conn, err = w.db.Conn(context.Background()); err == nil {
+		err = w.useLog(context.Background())
+	}
+	if err == nil {
 		err = w.migrate(engine)
 	}
 	if err == nil {
@@ -133,6 +136,20 @@ func open(path, engine string) (*Writer, error) {
 		return nil, err
 	}
 	return w, nil
+}
+
+// useLog turns on the write-ahead log. A commit adds a few bytes to each of many tables and indexes, and writes a whole page for
+// each, so a new file gets small pages. A checkpoint writes the same pages again, and so waits for 8 MiB.
+func (w *Writer) useLog(ctx context.Context) error {
+	if _, err := w.conn.ExecContext(ctx, "PRAGMA page_size = 1024; PRAGMA journal_mode = WAL"); err != nil {
+		return err
+	}
+	var pageSize int
+	if err := w.conn.QueryRowContext(ctx, "PRAGMA page_size").Scan(&pageSize); err != nil {
+		return err
+	}
+	_, err := w.conn.ExecContext(ctx, fmt.Sprint("PRAGMA wal_autocheckpoint = ", (8<<20)/pageSize))
+	return err
 }
 
 // migrate brings the tables to this program's version and recreates the views.
