@@ -7,25 +7,20 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-
-	"github.com/rqlite/rqlite/v8/command/proto"
 )
 
 // Backup writes a consistent copy of this node's database to w: a standalone SQLite file. On the
-// leader it contains everything that was Done before the call. It needs free disk space for two
-// copies of the database, one of them for a caller that stores the result on the same disk. Without
-// this space it returns ErrDiskLow, since a full disk would stop the node.
+// leader it contains everything that was Done before the call. It writes nothing to the disk, but
+// returns ErrDiskLow unless the caller could store the copy there, since a full disk would stop the
+// node. Snapshots wait for it, so w must not be slow.
 func (n *Node) Backup(w io.Writer) error {
 	if !n.HasReplica() {
 		return fmt.Errorf("back up the state store: %w", n.explain(ErrNotLeader))
 	}
-	if err := n.disk.checkSpaceForCopies(); err != nil {
+	if err := n.disk.checkSpaceForCopy(); err != nil {
 		return fmt.Errorf("back up the state store: %w", err)
 	}
-	// Not the BINARY format: it copies the main file after a snapshot, and silently omits the
-	// newest writes when raft refuses to take one.
-	request := &proto.BackupRequest{Format: proto.BackupRequest_BACKUP_REQUEST_FORMAT_DELETE}
-	if err := n.st().Backup(request, w); err != nil {
+	if err := n.pages.copy(w, n.st(), DatabaseFile(n.cfg.Dir)); err != nil {
 		return fmt.Errorf("back up the state store: %w", kindOf(err))
 	}
 	return nil

@@ -111,9 +111,8 @@ func (d *diskGuard) watch() {
 	}
 }
 
-// checkSpaceForCopies returns ErrDiskLow if two copies of the database would leave too little free
-// space.
-func (d *diskGuard) checkSpaceForCopies() error {
+// checkSpaceForCopy returns ErrDiskLow if a copy of the database would leave too little free space.
+func (d *diskGuard) checkSpaceForCopy() error {
 	size, err := sizeOf(d.st().Path(), "db.sqlite", "db.sqlite-wal")
 	if err != nil {
 		return err
@@ -122,7 +121,7 @@ func (d *diskGuard) checkSpaceForCopies() error {
 	if err != nil {
 		return err
 	}
-	if needs := 2*size + d.cfg.MinFreeBytes; free < needs {
+	if needs := size + d.cfg.MinFreeBytes; free < needs {
 		return fmt.Errorf("%w for a copy of it: %s has %d MiB free and needs %d MiB; free up disk space", ErrDiskLow, d.cfg.Dir, free>>20, needs>>20)
 	}
 	return nil

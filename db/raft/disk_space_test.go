@@ -33,7 +33,7 @@ func TestDiskSpaceHasHysteresis(t *testing.T) {
 	}
 }
 
-// A backup is refused if two copies would leave too little space.
+// A backup is refused if a copy would leave too little space.
 func TestBackupDoesNotFillTheDisk(t *testing.T) {
 	t.Parallel()
 	var free atomic.Uint64
@@ -50,7 +50,7 @@ func TestBackupDoesNotFillTheDisk(t *testing.T) {
 	if err != nil || size == 0 {
 		t.Fatal(size, err)
 	}
-	free.Store(1<<20 + 2*size - 1)
+	free.Store(1<<20 + size - 1)
 	if err := n.Backup(io.Discard); !errors.Is(err, ErrDiskLow) {
 		t.Errorf("a copy on a disk that is too small: %v", err)
 	}

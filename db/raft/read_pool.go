@@ -25,7 +25,10 @@ func keepReaders(st *store.Store) bool {
 }
 
 // readPool returns the read-only connections of a store, or nil. Until release is called, no snapshot replaces their database.
-func readPool(st *store.Store) (pool *sql.DB, release func()) {
+func readPool(st *store.Store) (pool *sql.DB, release func()) { return poolOf(st, "roDB") }
+
+// poolOf is readPool for any field of rqlite's database.
+func poolOf(st *store.Store, name string) (pool *sql.DB, release func()) {
 	if st == nil {
 		return nil, nil
 	}
@@ -35,7 +38,7 @@ func readPool(st *store.Store) (pool *sql.DB, release func()) {
 		return nil, nil
 	}
 	mu.RLock()
-	field := fieldOf[*sql.DB](reflect.Indirect(swappable.FieldByName("db")), "roDB")
+	field := fieldOf[*sql.DB](reflect.Indirect(swappable.FieldByName("db")), name)
 	if field == nil || *field == nil {
 		mu.RUnlock()
 		return nil, nil

@@ -34,9 +34,10 @@ type replica struct {
 
 // openedStore is rqlite's store and the raft inside it.
 type openedStore struct {
-	st    *store.Store
-	inner *hraft.Raft
-	logs  hraft.LogStore
+	st      *store.Store
+	inner   *hraft.Raft
+	logs    hraft.LogStore
+	journal *journal
 }
 
 func (r *replica) st() *store.Store { return r.current.Load().st }
