@@ -98,7 +98,7 @@ func (g *upgradeGate) allowJournal(ctx context.Context) {
 		if leader, _ := g.Raft.Leader(); leader == "" { // it may not know the members yet
 			continue
 		}
-		if upgraded, err := g.has(ctx, release.Feeds); err == nil {
+		if upgraded, err := g.has(ctx, release.RaftJournal); err == nil {
 			g.Raft.UseJournal(upgraded)
 		}
 	}
