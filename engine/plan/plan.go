@@ -13,8 +13,8 @@ import (
 	"seikan/engine/jobfile/job"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/drift"
 	"seikan/engine/plugin/fit/adjust"
+	"seikan/engine/plugin/schemadrift"
 	"seikan/engine/record"
 )
 
@@ -96,7 +96,7 @@ type SourceNode struct {
 	// Schemas is nil unless the tables of a batch source are compared with those of earlier runs.
 	Schemas *SchemaReview
 	// Projections convert the rows of the tables for which Tables has older columns than the source, by table.
-	Projections map[string]*drift.Projection
+	Projections map[string]*schemadrift.Projection
 
 	// NotesAbsent is plugin.Job.NotesAbsent.
 	NotesAbsent bool

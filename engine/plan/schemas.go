@@ -14,7 +14,7 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/drift"
+	"seikan/engine/plugin/schemadrift"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
@@ -34,9 +34,9 @@ type SchemaReview struct {
 
 // TableDrift is a table that has changed.
 type TableDrift struct {
-	*drift.Drift
+	*schemadrift.Drift
 	// Applied is what the run applies to the targets before it reads. If it is nil, the table has its old columns.
-	Applied *drift.Drift
+	Applied *schemadrift.Drift
 	// Approved indicates that a user has decided on Applied.
 	Approved bool
 	// Ignored indicates that the old columns do not wait for a decision.
@@ -176,7 +176,7 @@ func driftOf(before plugin.AcceptedSchemas, now *record.Schema, policy schemacha
 	if old == nil {
 		return nil
 	}
-	d := drift.Between(old, now, nil)
+	d := schemadrift.Between(old, now, nil)
 	if len(d.Changes)+len(d.Relaxed) == 0 {
 		return nil
 	}
@@ -198,7 +198,7 @@ func (r *schemaReviewer) hold(ctx context.Context, pipeline int, source *SourceN
 	}
 	source.Schemas = r.review(pipeline, source)
 	source.Tables = slices.Clone(source.Tables)
-	source.Projections = map[string]*drift.Projection{}
+	source.Projections = map[string]*schemadrift.Projection{}
 	for _, d := range source.Schemas.held() {
 		written := d.Target
 		if r.plain != nil && d.Blocked() == "" && r.plain.Pipelines[pipeline-1].keepsOtherColumns(ctx, d.Source.Table()) {
@@ -276,7 +276,7 @@ func (d *TableDrift) differences(partial bool) []report.Difference {
 	gaps := report.Difference{Code: report.ValuesNulled, Table: table, Example: d.Change.Summary}
 	switch {
 	case d.Applied == nil:
-		return []report.Difference{drift.Difference(table, d.Change, d.Ignored)}
+		return []report.Difference{schemadrift.Difference(table, d.Change, d.Ignored)}
 	case d.Change.LeavesGaps:
 		gaps.Cause = "the rows of earlier runs lack the values of new columns, because copying them again would duplicate them"
 		gaps.Remedy = emptyAndForget

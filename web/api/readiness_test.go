@@ -5,8 +5,8 @@ import (
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
-	"seikan/engine/plugin/drift"
 	"seikan/engine/plugin/readiness"
+	"seikan/engine/plugin/schemadrift"
 )
 
 func TestFindingsHaveStatementsAndNameNoOption(t *testing.T) {
@@ -17,7 +17,7 @@ func TestFindingsHaveStatementsAndNameNoOption(t *testing.T) {
 		"SET GLOBAL binlog_format = 'ROW'; open sessions keep it": {Statement: "SET GLOBAL binlog_format = 'ROW'", Advice: "open sessions keep it"},
 		"an administrator can do so: CREATE PUBLICATION p":        {Statement: "CREATE PUBLICATION p", Advice: "an administrator can do so:"},
 		"ALTER TABLE t ADD PRIMARY KEY (…)":                       {Advice: "ALTER TABLE t ADD PRIMARY KEY (…)"},
-		drift.Remedy:                                              {Advice: "review the change, and approve it"},
+		schemadrift.Remedy:                                        {Advice: "review the change, and approve it"},
 	} {
 		want.Section = "source"
 		want.Message = "it is wrong"

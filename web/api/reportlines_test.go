@@ -9,7 +9,7 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/manage/verify"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/drift"
+	"seikan/engine/plugin/schemadrift"
 )
 
 func TestRetryOutdatesCountsAndComparisons(t *testing.T) {
@@ -50,7 +50,7 @@ func TestDifferenceIsAcceptedUntilItChanges(t *testing.T) {
 
 func TestRemediesInTheConsoleNameNoCommand(t *testing.T) {
 	t.Parallel()
-	for _, remedy := range []string{drift.Remedy, plugin.StartAnew} {
+	for _, remedy := range []string{schemadrift.Remedy, plugin.StartAnew} {
 		text := consoleWording("").finding(advice.Text(remedy), "")
 		if strings.Contains(text, "seikan") || strings.Contains(text, "--") {
 			t.Error(text)
@@ -62,7 +62,7 @@ func TestTheButtonFollowsTheActionOfARemedy(t *testing.T) {
 	t.Parallel()
 	for want, remedy := range map[string]*advice.Message{
 		"copy_again":    advice.Do(advice.Resync, "do it"),
-		"review_schema": advice.Text(drift.Remedy),
+		"review_schema": advice.Text(schemadrift.Remedy),
 		"change_key":    advice.Do(advice.ChooseKey, "do it"),
 		"change_type":   advice.ChangeType("string"),
 		"":              advice.New("drop %s", advice.Table("primary_keys")),

@@ -20,8 +20,8 @@ import (
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
-	"seikan/engine/manage/deviation"
 	"seikan/engine/manage/jobs"
+	"seikan/engine/manage/seatunneldiff"
 	"seikan/engine/manage/submit"
 )
 
@@ -52,7 +52,7 @@ type checkedFile struct {
 	NotChecked []string        `json:"not_checked"`
 	Hosted     []string        `json:"hosted,omitempty"`
 
-	major []deviation.Finding
+	major []seatunneldiff.Finding
 }
 
 type deviationView struct {
@@ -136,7 +136,7 @@ func assessFile(ctx context.Context, service *jobs.Service, path string, variabl
 		return checkedFileOf(jobs.Assessment{Errors: slices.DeleteFunc(problems, func(p conf.Diagnostic) bool { return p.Warning })}, nil)
 	}
 	file.Warnings = slices.DeleteFunc(file.Warnings, func(p conf.Diagnostic) bool { return p.Code == codeUnusedVariable })
-	return checkedFileOf(service.Assess(ctx, jobs.Draft{File: file, Path: runcmd.AbsolutePath(path)}), deviation.NotCompared(file))
+	return checkedFileOf(service.Assess(ctx, jobs.Draft{File: file, Path: runcmd.AbsolutePath(path)}), seatunneldiff.NotCompared(file))
 }
 
 // loadWithUnset loads a job file, and accepts variables without a value unless the file has other errors.
@@ -229,7 +229,7 @@ func (f checkedFile) line() string {
 	case f.Verdict == verdictFails:
 		return "cannot run: " + firstOfMany(f.Errors)
 	case len(f.major) > 0:
-		text = "gives other output: " + deviation.Summary(f.major)
+		text = "gives other output: " + seatunneldiff.Summary(f.major)
 	case f.Verdict == verdictUnknown:
 		text = "the options are valid"
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"seikan/engine/manage/deviation"
+	"seikan/engine/manage/seatunneldiff"
 )
 
 // deviationsPage lists where the output differs from SeaTunnel's.
@@ -16,7 +16,7 @@ func deviationsPage() string {
 		"[Differences from SeaTunnel](../compatibility.md) explains the setting `compatibility`, and covers job files, commands and the REST API.\n")
 	table := func(heading string, minor bool) {
 		b.WriteString("\n## " + heading + "\n\n| ID | Case | SeaTunnel | Seikan | Remedy |\n|---|---|---|---|---|\n")
-		for _, e := range deviation.List {
+		for _, e := range seatunneldiff.List {
 			if e.Minor == minor && e.Topic == "" {
 				writeDeviation(&b, e)
 			}
@@ -27,7 +27,7 @@ func deviationsPage() string {
 	b.WriteString("\n## Expressions of the Sql transform\n\n" +
 		"`price` is a DECIMAL(10,2) with the value 12.34, `count` is an INT, and `day` is a DATE. Only some of these were run on SeaTunnel.\n\n" +
 		"| Expression | SeaTunnel | Seikan | `check` names the column |\n|---|---|---|---|\n")
-	for _, e := range deviation.Expressions {
+	for _, e := range seatunneldiff.Expressions {
 		detected := ""
 		if e.IsDetected() {
 			detected = "yes"
@@ -42,7 +42,7 @@ func deviationsPage() string {
 func writeTopics(b *strings.Builder) {
 	b.WriteString("\n## Connectors\n\nMost of these were not run on both engines. Only an entry with a remedy changes the verdict.\n")
 	topic := ""
-	for _, e := range deviation.List {
+	for _, e := range seatunneldiff.List {
 		if e.Topic == "" {
 			continue
 		}
@@ -54,6 +54,6 @@ func writeTopics(b *strings.Builder) {
 	}
 }
 
-func writeDeviation(b *strings.Builder, e deviation.Entry) {
+func writeDeviation(b *strings.Builder, e seatunneldiff.Entry) {
 	fmt.Fprintf(b, "| `%s` | %s | %s | %s | %s |\n", e.ID, cell(e.Case), cell(e.SeaTunnel), cell(e.Seikan), cell(e.Remedy))
 }

@@ -20,8 +20,8 @@ import (
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/wording"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/cutover"
+	"seikan/engine/runtime/reporting"
 	"seikan/engine/runtime/task"
 )
 
@@ -81,7 +81,7 @@ func ShowFailure(t *terminal.Terminal, log *slog.Logger, r Request, id string, e
 		err = &cutover.Error{Cutover: jobview.WithFewProblems(stopped.Cutover)}
 	}
 	whole := fmt.Errorf("job %s failed: %w\n  %s", id, err, resume)
-	if strict, ok := errors.AsType[account.StrictError](err); ok && t.Concise {
+	if strict, ok := errors.AsType[reporting.StrictError](err); ok && t.Concise {
 		err = strict.After(func(d report.Difference) bool {
 			isInSummary := r.Digest != nil && d.Treatment().Warns
 			return isInSummary || t.Remarks.WasPlanned(d)

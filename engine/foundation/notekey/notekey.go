@@ -53,7 +53,7 @@ func Staging(action, table string) Key { return key("%s %s", action, table) }
 // StagingPhase is "loading", "switching", "switched" or "discarded".
 func StagingPhase(name, id string) Key { return key("%s\n%s", name, id) }
 
-// TargetStarts is account.TargetStarts as JSON.
+// TargetStarts is reporting.TargetStarts as JSON.
 func TargetStarts() Key { return key("targets at the start") }
 
 // Tallies is a JSON object with the rows that a pipeline has written, by the ID of the target.

@@ -1,7 +1,7 @@
 // Package report describes what a run did with its rows, and where its targets are known to differ from its sources.
 //
 // Start reading at [Report]. Plugins add a [Difference] through plugin.Job.Report or plugin.Task.Report, and the
-// coordinator of each pipeline adds the counts (engine/runtime/account/report.go). codes.go lists the kinds of differences,
+// coordinator of each pipeline adds the counts (engine/runtime/reporting/report.go). codes.go lists the kinds of differences,
 // and origin.go decides where each appears.
 //
 // Only Difference.Example and Statement may contain a value of a row, because everything else reaches SQL views and alerts.

@@ -1,6 +1,6 @@
 // Package schemachange describes the changes of a source's schema that have not reached the targets, and what users decide
 // about them. Start with Change. The package has only the types that sources, the state store and the API share;
-// engine/plugin/drift finds the changes. The JSON names are stored and shown.
+// engine/plugin/schemadrift finds the changes. The JSON names are stored and shown.
 package schemachange
 
 import "slices"

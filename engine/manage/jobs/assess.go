@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"seikan/engine/jobfile/conf"
-	"seikan/engine/manage/deviation"
+	"seikan/engine/manage/seatunneldiff"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 )
@@ -21,7 +21,7 @@ type Assessment struct {
 	Unset []string
 	// Planned indicates that the columns are known. Otherwise, Deviations has only those that the options show.
 	Planned    bool
-	Deviations []deviation.Finding
+	Deviations []seatunneldiff.Finding
 	// Hosted has the names of the plugins that run from jars.
 	Hosted []string
 }
@@ -36,7 +36,7 @@ func (s *Service) Assess(ctx context.Context, d Draft) (a Assessment) {
 	if known := unset.without(slices.Concat(problems, plan.Review(d.File))); known.Err() != nil || len(a.Unset) > 0 {
 		a.sort(known, false)
 		if len(a.Errors) == 0 {
-			a.Deviations = deviation.InFile(d.File, installation)
+			a.Deviations = seatunneldiff.InFile(d.File, installation)
 		}
 		return a
 	}
@@ -54,7 +54,7 @@ func (s *Service) Assess(ctx context.Context, d Draft) (a Assessment) {
 		p, _ = s.Plan(ctx, d) // its problems are among those of the check
 	}
 	if p == nil {
-		a.Deviations = deviation.InFile(d.File, installation)
+		a.Deviations = seatunneldiff.InFile(d.File, installation)
 		return a
 	}
 	if len(a.Outages) == 0 && len(a.Errors) == 0 {
@@ -62,13 +62,13 @@ func (s *Service) Assess(ctx context.Context, d Draft) (a Assessment) {
 	}
 	a.sort(p.Warnings, false)
 	a.Planned = true
-	a.Deviations = deviation.InPlan(p, inspectTargets(ctx, p))
+	a.Deviations = seatunneldiff.InPlan(p, inspectTargets(ctx, p))
 	return a
 }
 
 // inspectTargets describes the tables whose sinks leave the rounding to their servers.
-func inspectTargets(ctx context.Context, p *plan.Plan) deviation.Targets {
-	found := deviation.Targets{}
+func inspectTargets(ctx context.Context, p *plan.Plan) seatunneldiff.Targets {
+	found := seatunneldiff.Targets{}
 	for _, pipeline := range p.Pipelines {
 		for _, s := range pipeline.Sinks {
 			for i := 0; i < len(s.Tables) && s.Factory.Rounds && s.Tables[i].TargetInspector != nil; i++ {
@@ -88,7 +88,7 @@ func (a *Assessment) sort(problems conf.Diagnostics, interrupted bool) {
 	for _, p := range problems {
 		list := &a.Errors
 		switch {
-		case errors.Is(p.Cause, deviation.ErrOtherOutput): // Deviations has that
+		case errors.Is(p.Cause, seatunneldiff.ErrOtherOutput): // Deviations has that
 			continue
 		case conf.IsOutage(p.Cause), interrupted && !p.Warning:
 			list = &a.Outages

@@ -7,7 +7,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
-	"seikan/engine/manage/deviation"
+	"seikan/engine/manage/seatunneldiff"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -59,7 +59,7 @@ func (s *Service) buildRun(ctx context.Context, file *job.File, same submit.Iden
 	if p, err = s.build(ctx, file, *common); err != nil {
 		return nil, err
 	}
-	kept := conf.Diagnostic{Warning: true, Cause: deviation.ErrOtherOutput, Help: "to change that, copy all rows again under another job name"}
+	kept := conf.Diagnostic{Warning: true, Cause: seatunneldiff.ErrOtherOutput, Help: "to change that, copy all rows again under another job name"}
 	p.Warnings.Add(kept.Saying("the job adds to its earlier runs, so it keeps their time zone and compatibility = %s", last.Forms))
 	return p, nil
 }

@@ -11,9 +11,9 @@ import (
 	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/jobfile/option"
-	"seikan/engine/manage/deviation"
 	"seikan/engine/manage/exclusive"
 	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/seatunneldiff"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
@@ -307,7 +307,7 @@ func (s *Service) build(ctx context.Context, file *job.File, common plugin.Job) 
 	defer done()
 	p, err := plan.Build(ctx, file, common)
 	if err == nil {
-		p.Warn(deviation.Warnings(p)...)
+		p.Warn(seatunneldiff.Warnings(p)...)
 	}
 	if s.Cluster != nil {
 		err = s.Cluster.Explain(err)

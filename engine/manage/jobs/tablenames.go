@@ -11,7 +11,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/change"
-	"seikan/engine/manage/deviation"
+	"seikan/engine/manage/seatunneldiff"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -116,7 +116,7 @@ func (s *Service) beganWithOldNames(ctx context.Context, jobID string, same subm
 // recordWarnings adds the warnings about kept targets and about times to the events of a run, where its submitter sees them.
 func (s *Service) recordWarnings(ctx context.Context, jobID string, p *plan.Plan) {
 	for _, warning := range p.Warnings {
-		if !errors.Is(warning.Cause, plan.ErrOldTarget) && !errors.Is(warning.Cause, deviation.ErrOtherOutput) {
+		if !errors.Is(warning.Cause, plan.ErrOldTarget) && !errors.Is(warning.Cause, seatunneldiff.ErrOtherOutput) {
 			continue
 		}
 		if err := s.State.AddEvent(ctx, jobID, state.WarningKind, warning.Message+"; "+warning.Help, ""); err != nil {

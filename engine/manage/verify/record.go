@@ -12,7 +12,7 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/plan"
-	"seikan/engine/runtime/divergence"
+	"seikan/engine/runtime/mirrorcheck"
 )
 
 // MaxTime is how long a comparison may take that nobody waits for.
@@ -100,7 +100,7 @@ func (r Record) Unexplained(p *plan.Plan, known []report.Difference) map[string]
 	drifted := map[string]bool{}
 	for _, t := range r.Targets {
 		for _, table := range t.Tables {
-			drifted[table] = drifted[table] || divergence.Unexplained(p, known, table, t.verified()) > 0
+			drifted[table] = drifted[table] || mirrorcheck.Unexplained(p, known, table, t.verified()) > 0
 		}
 	}
 	maps.DeleteFunc(out, func(table, difference string) bool { return difference != "" && !drifted[table] })

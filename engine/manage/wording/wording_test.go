@@ -9,7 +9,7 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/drift"
+	"seikan/engine/plugin/schemadrift"
 	"seikan/engine/runtime/rejected"
 )
 
@@ -46,7 +46,7 @@ func TestAdviceNeedsNoCommandLine(t *testing.T) {
 	for message, want := range map[string]string{
 		"start it with --replSet":     "start it with --replSet",
 		`"a; use --replace" is wrong`: `"a; use --replace" is wrong`,
-		drift.Remedy:                  "review the change, and approve it",
+		schemadrift.Remedy:            "review the change, and approve it",
 		plugin.StartAnew:              "delete the rows of the table from the target, and start the job over",
 	} {
 		if got := console.Render(advice.Text(message)); got != want {

@@ -17,12 +17,12 @@ import (
 	"seikan/engine/foundation/secret"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/drift"
+	"seikan/engine/plugin/schemadrift"
 	"seikan/engine/record"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/fault"
 	"seikan/engine/runtime/hazard"
 	"seikan/engine/runtime/rejected"
+	"seikan/engine/runtime/reporting"
 	"seikan/storage"
 )
 
@@ -39,7 +39,7 @@ type Config struct {
 
 // Coordinator is what a cutover asks of the pipeline's coordinator.
 type Coordinator interface {
-	account.Coordinator
+	reporting.Coordinator
 	// Enumerator returns the enumerator of the source, or the zero value.
 	Enumerator() plugin.ResolvedEnumerator
 	// SourceEnded reports whether the enumerator has ended for good.
@@ -57,8 +57,8 @@ type Attempt struct {
 	cfg      Config
 	progress state.Cutover
 
-	coordinator Coordinator      // set by Run
-	account     *account.Account // set by Run
+	coordinator Coordinator        // set by Run
+	account     *reporting.Account // set by Run
 }
 
 // New returns an attempt that continues a pending cutover.
@@ -111,7 +111,7 @@ func (e *Error) Parts() *advice.Message {
 type check func(context.Context) ([]state.CutoverProblem, error)
 
 // Run follows the last commit of a cutover. If the cutover fails, the error is a permanent *Error.
-func (a *Attempt) Run(ctx context.Context, coordinator Coordinator, counted *account.Account) error {
+func (a *Attempt) Run(ctx context.Context, coordinator Coordinator, counted *reporting.Account) error {
 	a.coordinator = coordinator
 	a.account = counted
 	counted.BeginCutover()
@@ -209,7 +209,7 @@ func (a *Attempt) checkTables(ctx context.Context) (problems []state.CutoverProb
 			reason = t.ReasonParts.In(fault.Truncate(t.Reason, fault.LongestReason))
 		case t.Change != nil && !t.Ignored:
 			reason = advice.New("a change of its columns waits for a decision")
-			remedy = advice.Text(drift.Remedy)
+			remedy = advice.Text(schemadrift.Remedy)
 		case foundToDiffer[t.Table] != "":
 			reason = advice.Text(foundToDiffer[t.Table])
 		default:
@@ -229,9 +229,9 @@ func (a *Attempt) checkTables(ctx context.Context) (problems []state.CutoverProb
 	return problems, err
 }
 
-// resyncRemedy is account.TableRemedy with the whole command.
+// resyncRemedy is reporting.TableRemedy with the whole command.
 func resyncRemedy(jobID string, t plugin.TableStatus) *advice.Message {
-	return account.TableRemedy(t, "seikan job resync "+jobID+" "+t.Table)
+	return reporting.TableRemedy(t, "seikan job resync "+jobID+" "+t.Table)
 }
 
 // checkWrites finds the tables that have changed since the source caught up. It fails for a replica that lacks changes.

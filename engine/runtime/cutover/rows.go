@@ -19,8 +19,8 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/feed"
 	"seikan/engine/record"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/fault"
+	"seikan/engine/runtime/reporting"
 )
 
 // Verifier compares the rows of a job's targets with those of its sources.
@@ -73,7 +73,7 @@ type rowCheck struct {
 	*Attempt
 	counters map[string]int64
 	states   map[string]plugin.TableStatus
-	results  map[plan.Target]account.ComparedTable
+	results  map[plan.Target]reporting.ComparedTable
 	problems []state.CutoverProblem
 	counted  map[string]bool // tables of the source whose targets have a row for each of theirs
 }
@@ -115,7 +115,7 @@ func (c *rowCheck) verifyAsRequested(ctx context.Context) error {
 }
 
 func (a *Attempt) newRowCheck() *rowCheck {
-	c := &rowCheck{Attempt: a, states: map[string]plugin.TableStatus{}, results: map[plan.Target]account.ComparedTable{}}
+	c := &rowCheck{Attempt: a, states: map[string]plugin.TableStatus{}, results: map[plan.Target]reporting.ComparedTable{}}
 	c.counters = a.account.Counters()
 	c.counted = map[string]bool{}
 	for _, t := range a.coordinator.TableStates() {
@@ -183,7 +183,7 @@ func (c *rowCheck) differs(table string, rows int64, reason error) {
 }
 
 func (c *rowCheck) skip(at plan.Target, why string) {
-	c.results[at] = account.ComparedTable{Comparison: report.NotCompared, Note: why}
+	c.results[at] = reporting.ComparedTable{Comparison: report.NotCompared, Note: why}
 	c.progress.NotCompared++
 }
 
@@ -202,7 +202,7 @@ func (c *rowCheck) count(ctx context.Context) error {
 		for _, pair := range pairs {
 			wanted[pair.at] = true
 		}
-		counts = account.CountTables(inner, c.coordinator.Task(""), c.cfg.Pipeline, wanted, 0, countTimeout)
+		counts = reporting.CountTables(inner, c.coordinator.Task(""), c.cfg.Pipeline, wanted, 0, countTimeout)
 		return nil
 	})
 	sourceErr := both.Wait()
@@ -232,7 +232,7 @@ func (c *rowCheck) judge(pair *countedPair, got int64) {
 		c.differs(pair.source, rows, reason)
 		return
 	}
-	result := account.ComparedTable{Comparison: report.CountsMatch, InTarget: &got}
+	result := reporting.ComparedTable{Comparison: report.CountsMatch, InTarget: &got}
 	if got != pair.want {
 		result.Comparison = report.NotCompared
 		result.Note = "the numbers of rows differ only by rejected rows, or by rows that the job does not delete"
@@ -313,7 +313,7 @@ func (c *rowCheck) countSources(ctx context.Context, pairs []*countedPair) error
 		return c.countByReading(ctx, source, pairs)
 	}
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(account.CountsAtOnce)
+	group.SetLimit(reporting.CountsAtOnce)
 	for _, pair := range pairs {
 		group.Go(func() (err error) {
 			pair.want, err = counter.CountTable(ctx, pair.source)

@@ -18,7 +18,7 @@ func startsTarget(ctx context.Context, sink *plan.SinkNode) bool {
 		return true
 	}
 	t := sink.Tables[0]
-	if t.CountedSink != nil || t.AppendingSink == nil { // account.ProbeTargets tells, or nothing does
+	if t.CountedSink != nil || t.AppendingSink == nil { // reporting.ProbeTargets tells, or nothing does
 		return false
 	}
 	found, err := t.AppendingSink.Appending(ctx)

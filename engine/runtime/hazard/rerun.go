@@ -16,7 +16,7 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/runtime/account"
+	"seikan/engine/runtime/reporting"
 )
 
 // rerun is a finished run that may have written the same rows to the same target. It is a stored format.
@@ -189,7 +189,7 @@ func (g *Guard) emptiedSince(ctx context.Context, task plugin.Task, since time.T
 // emptyTargets returns the plan.Destination.ID of the targets of a run that had no rows after its save modes.
 func (g *Guard) emptyTargets(ctx context.Context, task plugin.Task, jobID string) (ids []string) {
 	task.Notes = g.Jobs.Notes(jobID)
-	for id, start := range account.LoadStarts(ctx, task) {
+	for id, start := range reporting.LoadStarts(ctx, task) {
 		if start.Empty {
 			ids = append(ids, id)
 		}

@@ -12,9 +12,9 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/cutover"
 	"seikan/engine/runtime/hazard"
+	"seikan/engine/runtime/reporting"
 	"seikan/engine/runtime/rpc"
 	"seikan/engine/runtime/task"
 	"seikan/storage"
@@ -61,7 +61,7 @@ type LocalRun struct {
 	restore bool // the first attempts start from the newest checkpoints
 	budget  *task.Budget
 	badRows *task.BadRows
-	keys    *account.KeySets
+	keys    *reporting.KeySets
 	began   time.Time
 	loads   *loads
 
@@ -104,7 +104,7 @@ func (l *Local) Start(ctx context.Context, p *plan.Plan, job state.Job, restore 
 		began:        time.Now(),
 		budget:       task.JobBudget(p.Env),
 		badRows:      task.NewBadRows(p, l.Log, l.Jobs, l.Blobs, job.ID),
-		keys:         account.NewKeySets(),
+		keys:         reporting.NewKeySets(),
 		attempts:     map[int]*task.Attempt{},
 		lastCounters: map[int]map[string]int64{},
 		replanned:    map[int]*plan.Plan{},

@@ -13,8 +13,8 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/incremental"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/reporting"
 	"seikan/storage"
 )
 
@@ -78,7 +78,7 @@ func (r *Revision) beginDeliveries(ctx context.Context, restored checkpoint.Enum
 
 // createdTargets returns incremental.Start.Created.
 func (r *Revision) createdTargets(ctx context.Context) func(table string, route int) bool {
-	starts := account.LoadStarts(ctx, r.coordinator.Task(""))
+	starts := reporting.LoadStarts(ctx, r.coordinator.Task(""))
 	return func(table string, route int) bool {
 		at := r.cfg.Pipeline.Targets(table)[route]
 		t := r.cfg.Pipeline.Sinks[at.Sink].Tables[at.Table]

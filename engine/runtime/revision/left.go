@@ -11,8 +11,8 @@ import (
 	"seikan/engine/jobfile/change"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/incremental"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/reporting"
 )
 
 // leftovers is what changes of a job have left behind in the targets of a pipeline.
@@ -105,7 +105,7 @@ func (r *Revision) dropState(ctx context.Context, sink plugin.ResolvedSink, colu
 	if dropper == nil {
 		return incremental.DropAbandoned, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, account.CountTimeout)
+	ctx, cancel := context.WithTimeout(ctx, reporting.CountTimeout)
 	defer cancel()
 	switch drop, err := dropper.FindDrop(ctx, column.Column); {
 	case drop.Statement != "": // also with the error that the column is part of the key

@@ -14,8 +14,8 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/incremental"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/reporting"
 	"seikan/storage"
 )
 
@@ -40,8 +40,8 @@ type Coordinator interface {
 // Revision is how an attempt of a pipeline differs from those that have written its targets. The zero Revision has no differences.
 type Revision struct {
 	cfg         Config
-	coordinator Coordinator      // set by Begin
-	account     *account.Account // set by Begin
+	coordinator Coordinator        // set by Begin
+	account     *reporting.Account // set by Begin
 
 	after      change.Version
 	definition []byte // after, encoded
@@ -78,7 +78,7 @@ func (r *Revision) HasChanges() bool { return r.steps != nil || r.unclear }
 func (r *Revision) FileDigest() string { return r.fileDigest }
 
 // Begin decides which tables a batch run reads in full and prunes. It must precede OpenEnumerator and the first row.
-func (r *Revision) Begin(ctx context.Context, coordinator Coordinator, counted *account.Account, restored checkpoint.Enumeration) error {
+func (r *Revision) Begin(ctx context.Context, coordinator Coordinator, counted *reporting.Account, restored checkpoint.Enumeration) error {
 	r.coordinator = coordinator
 	r.account = counted
 	if err := r.beginDeliveries(ctx, restored); err != nil {

@@ -7,8 +7,8 @@ import (
 
 	"seikan/engine/foundation/secret"
 	"seikan/engine/record"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/reporting"
 )
 
 // partialAck is the answer to a barrier that some sinkRunners have yet to pass.
@@ -78,7 +78,7 @@ func (c *Subtask) forwardBarrier(ctx context.Context, b record.Barrier) error {
 		open: slices.Clone(c.order),
 	}
 	a.ack.Account = c.readerAccount()
-	a.ack.Account.Counts = account.AddCounts(a.ack.Account.Counts, c.uncertain.uncertainCounts(a.ack.Counters))
+	a.ack.Account.Counts = reporting.AddCounts(a.ack.Account.Counts, c.uncertain.uncertainCounts(a.ack.Counters))
 	for _, id := range c.order {
 		s := *c.splits[id]
 		s.Held = nil // the writers report it again
@@ -131,7 +131,7 @@ func (c *Subtask) collectAck(ctx context.Context, b record.Barrier, part runnerA
 		a.ack.Counters[k] += n
 	}
 	a.ack.Account.Differences = append(a.ack.Account.Differences, part.account.Differences...)
-	a.ack.Account.Counts = account.AddCounts(a.ack.Account.Counts, part.account.Counts)
+	a.ack.Account.Counts = reporting.AddCounts(a.ack.Account.Counts, part.account.Counts)
 	a.ack.Account.Sketches = append(a.ack.Account.Sketches, part.account.Sketches...)
 	a.missing--
 	missing := a.missing

@@ -10,8 +10,8 @@ import (
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/fault"
+	"seikan/engine/runtime/reporting"
 )
 
 // rejectedError is the error of a job that may reject no more rows. It does not change the text.
@@ -48,7 +48,7 @@ func engineCode(err error) cause.Code {
 		return cause.Crashed
 	case errors.As(err, new(rejectedError)):
 		return cause.RowRejected
-	case errors.As(err, new(account.StrictError)):
+	case errors.As(err, new(reporting.StrictError)):
 		return cause.Differences
 	}
 	return ""

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/fault"
+	"seikan/engine/runtime/reporting"
 )
 
 // endRun follows the last commit of a pipeline whose source has ended.
@@ -27,7 +27,7 @@ func (pc *PipelineCoordinator) endRun(ctx context.Context) (err error) {
 	pc.closeEarlierRows(ctx)
 	left, err := pc.cfg.Revision.Finish(ctx)
 	if err == nil {
-		err = account.CheckStrict(pc.cfg.Plan.Env, left)
+		err = reporting.CheckStrict(pc.cfg.Plan.Env, left)
 	}
 	if err == nil {
 		err = pc.account.CheckRepeats()

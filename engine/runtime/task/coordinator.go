@@ -16,11 +16,11 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/cutover"
 	"seikan/engine/runtime/fault"
 	"seikan/engine/runtime/hazard"
+	"seikan/engine/runtime/reporting"
 	"seikan/engine/runtime/revision"
 )
 
@@ -36,7 +36,7 @@ type PipelineCoordinator struct {
 
 	traits plugin.SourceTraits // which may take as long to compute as there are tables
 
-	account *account.Account
+	account *reporting.Account
 	appends hazard.Appends
 
 	mu        sync.Mutex
@@ -77,7 +77,7 @@ func NewPipelineCoordinator(cfg CoordinatorConfig) *PipelineCoordinator {
 		subtasks:   make([]SubtaskHandle, cfg.Pipeline.Parallelism),
 		completed:  make(chan int64, 1),
 	}
-	pc.account = account.New(account.Config{
+	pc.account = reporting.New(reporting.Config{
 		Plan:                cfg.Plan,
 		Pipeline:            cfg.Pipeline,
 		Manifest:            cfg.Manifest,

@@ -8,9 +8,9 @@ import (
 
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/hazard"
+	"seikan/engine/runtime/reporting"
 )
 
 // transformRows is what a transform has done with the rows of a batch, except for passing them on.
@@ -24,11 +24,11 @@ type transformRows struct {
 func (c *Subtask) addTransformRows(rows []transformRows) {
 	for _, r := range rows {
 		counts := map[string]int64{
-			account.CountKey(account.FilteredRows, r.step): r.filtered,
-			account.CountKey(account.RejectedRows, r.step): r.rejected,
+			reporting.CountKey(reporting.FilteredRows, r.step): r.filtered,
+			reporting.CountKey(reporting.RejectedRows, r.step): r.rejected,
 		}
-		c.transformCounts = account.AddCounts(c.transformCounts, counts)
-		c.uncertain.counts = account.AddCounts(c.uncertain.counts, counts)
+		c.transformCounts = reporting.AddCounts(c.transformCounts, counts)
+		c.uncertain.counts = reporting.AddCounts(c.uncertain.counts, counts)
 	}
 }
 
@@ -55,15 +55,15 @@ func (r *sinkRunner) addCounts(counts map[string]int64, t *sinkTable) {
 	step := r.stepOf(t)
 	t.observed.AddTo(counts, step, t.counter.Dirty.Load())
 	if r.subtask.cfg.Env.Dirty.Sinks != nil {
-		counts[account.CountKey(handledRows, step)] = t.counter.Dirty.Load()
-		counts[account.CountKey(offeredRows, step)] = t.counter.Dirty.Load() + t.counter.Written.Load()
+		counts[reporting.CountKey(handledRows, step)] = t.counter.Dirty.Load()
+		counts[reporting.CountKey(offeredRows, step)] = t.counter.Dirty.Load() + t.counter.Written.Load()
 	}
 	if len(r.subtask.cfg.Pipeline.Sinks) == 1 { // the counters are this sink's
 		return
 	}
-	counts[account.CountKey(account.WrittenRows, step)] = t.counter.Written.Load()
-	counts[account.CountKey(account.RejectedRows, step)] = t.counter.Dirty.Load()
-	counts[account.CountKey(account.DeletedRows, step)] = t.counter.writtenKinds.deletes.Load()
+	counts[reporting.CountKey(reporting.WrittenRows, step)] = t.counter.Written.Load()
+	counts[reporting.CountKey(reporting.RejectedRows, step)] = t.counter.Dirty.Load()
+	counts[reporting.CountKey(reporting.DeletedRows, step)] = t.counter.writtenKinds.deletes.Load()
 }
 
 func (r *sinkRunner) stepOf(t *sinkTable) plan.Step {
@@ -75,10 +75,10 @@ func (c *Subtask) watchKeys(ctx context.Context) {
 	if c.cfg.Keys == nil {
 		return
 	}
-	starts := sync.OnceValue(func() account.TargetStarts { return account.LoadStarts(ctx, c.cfg.Task) })
+	starts := sync.OnceValue(func() reporting.TargetStarts { return reporting.LoadStarts(ctx, c.cfg.Task) })
 	for _, r := range slices.Concat(c.runners...) {
 		for _, t := range r.node.Tables {
-			if account.MayRepeatKeys(t) && (t.MayMergeFields() || !starts()[t.Destination.ID].Empty) {
+			if reporting.MayRepeatKeys(t) && (t.MayMergeFields() || !starts()[t.Destination.ID].Empty) {
 				r.tables[t.Table].observed.WatchKeys(c.cfg.Keys, t.Destination)
 			}
 		}

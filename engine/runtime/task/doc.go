@@ -25,7 +25,7 @@
 //
 // # What the coordinator leaves to other packages
 //
-// Package account keeps the counts and differences that the answers to barriers carry (counts.go), and makes the report.
+// Package reporting keeps the counts and differences that the answers to barriers carry (counts.go), and makes the report.
 // Package revision adapts the targets to a changed job. Package cutover ends a pipeline that follows changes. Each declares
 // what it needs of the PipelineCoordinator in an interface named Coordinator, and none imports this package.
 //

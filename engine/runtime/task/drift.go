@@ -7,13 +7,13 @@ import (
 
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/runtime/divergence"
 	"seikan/engine/runtime/fault"
+	"seikan/engine/runtime/mirrorcheck"
 )
 
 // Drift returns SubtaskConfig.Drift for the subtask that t identifies.
-func (e Environment) Drift(p *plan.Plan, t plugin.Task) *divergence.Watch {
-	return divergence.New(p, t, e.Jobs, e.Verify)
+func (e Environment) Drift(p *plan.Plan, t plugin.Task) *mirrorcheck.Watch {
+	return mirrorcheck.New(p, t, e.Jobs, e.Verify)
 }
 
 // watchDrift compares the tables that the writers suspect, until stop is called.

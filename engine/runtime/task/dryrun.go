@@ -17,8 +17,8 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/readiness"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/fault"
+	"seikan/engine/runtime/reporting"
 )
 
 // Past is what a run takes over from earlier runs. The zero Past is that of a new job.
@@ -58,7 +58,7 @@ func (d *dryRun) run(ctx context.Context, p *plan.Plan, past Past, log *slog.Log
 			d.afterSQL = d.afterSQL || slices.ContainsFunc(s.Tables, hasCustomSQL)
 		}
 	}
-	if err := account.CheckStrict(p.Env, report.Merge(slices.Concat(p.Differences, differences.Take()))); err != nil {
+	if err := reporting.CheckStrict(p.Env, report.Merge(slices.Concat(p.Differences, differences.Take()))); err != nil {
 		d.problems.AddErr(p.Env.Raw.Pos, err)
 		d.problems[len(d.problems)-1].Warning = d.lenient
 	}

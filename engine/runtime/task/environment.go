@@ -13,12 +13,12 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/incremental"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/cutover"
 	"seikan/engine/runtime/fault"
 	"seikan/engine/runtime/hazard"
 	"seikan/engine/runtime/rejected"
+	"seikan/engine/runtime/reporting"
 	"seikan/engine/runtime/revision"
 	"seikan/storage"
 )
@@ -57,7 +57,7 @@ type CoordinatorConfig struct {
 	Delivered *incremental.List
 	earlier   *rejected.Earlier // may be nil
 	// Keys is SubtaskConfig.Keys, for an Attempt.
-	Keys *account.KeySets
+	Keys *reporting.KeySets
 	// Claim is state.Notes.Claim.
 	Claim func(ctx context.Context, key notekey.Key, text string) (bool, error)
 	// Revision is how the job has changed since its targets were written; nil: it has not.
@@ -65,7 +65,7 @@ type CoordinatorConfig struct {
 
 	jobs          *state.Jobs             // may be nil
 	history       *state.Jobs             // nil unless the attempt follows another
-	uncertainRows map[string]int64        // see account.Rewind
+	uncertainRows map[string]int64        // see reporting.Rewind
 	provisional   *checkpoint.Provisional // see withProgress
 	periodSplits  *periodSplits           // may be nil
 
@@ -148,7 +148,7 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 	m, err := checkpoint.ToResume(ctx, e.Jobs, e.Blobs, t.JobID, t.Pipeline, t.Log)
 	if m != nil {
 		report.LogStep(t.Log, "restoring from checkpoint", "checkpoint", m.Checkpoint, "kind", m.Kind, "splits", m.Enumeration.Len())
-		cfg.uncertainRows = account.Rewind(m)
+		cfg.uncertainRows = reporting.Rewind(m)
 	}
 	cfg.Manifest = m
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"seikan/engine/foundation/secret"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/runtime/account"
+	"seikan/engine/runtime/reporting"
 )
 
 // The names of the counts that a sink with an error handler adds to checkpoint.Account.
@@ -50,7 +50,7 @@ func (pc *PipelineCoordinator) checkHandlers() error {
 	counts := pc.account.Counts()
 	var inTransforms int64
 	for i := range p.Transforms {
-		inTransforms += sumAt(counts, account.RejectedRows, i+1)
+		inTransforms += sumAt(counts, reporting.RejectedRows, i+1)
 	}
 	if err := checkHandler(dirty.Transforms, inTransforms, Sum(pc.account.Counters(), "SourceReceivedCount")); err != nil {
 		return err
@@ -66,7 +66,7 @@ func (pc *PipelineCoordinator) checkHandlers() error {
 
 // sumAt adds up a count of a vertex over all tables.
 func sumAt(counts map[string]int64, name string, vertex int) int64 {
-	return Sum(counts, strings.TrimSuffix(account.CountKey(name, plan.Step{Vertex: vertex}), "#"))
+	return Sum(counts, strings.TrimSuffix(reporting.CountKey(name, plan.Step{Vertex: vertex}), "#"))
 }
 
 func checkHandler(h *plan.Handler, rejected, all int64) error {

@@ -14,7 +14,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/runtime/account"
+	"seikan/engine/runtime/reporting"
 )
 
 // read is the main loop of a subtask: take splits, poll the reader, transform, push to the sinks. Barriers are
@@ -164,8 +164,8 @@ func (c *Subtask) startSplit(ctx context.Context, s plugin.Split) error {
 			}
 			c.reading.Table(table).Read.Add(rows)
 			c.quota.taken += rows
-			key := account.CountKey(account.SkippedRows, plan.Step{Table: table})
-			c.transformCounts = account.AddCounts(c.transformCounts, map[string]int64{key: rows})
+			key := reporting.CountKey(reporting.SkippedRows, plan.Step{Table: table})
+			c.transformCounts = reporting.AddCounts(c.transformCounts, map[string]int64{key: rows})
 		}
 		s.At = at
 		if checker := c.reader.DeliveryChecker; checker != nil && at.Done {

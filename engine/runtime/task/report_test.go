@@ -11,7 +11,7 @@ import (
 	"seikan/engine/foundation/report/reporttest"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/runtime/account"
+	"seikan/engine/runtime/reporting"
 )
 
 var rounded = report.Difference{Code: report.ValuesRounded, Table: "t", Count: 1, Cause: "rounded", Remedy: "widen the column"}
@@ -101,7 +101,7 @@ func TestAStrictJobFailsBeforeItPublishes(t *testing.T) {
 			}
 		}
 		r, err := p.runReported()
-		if !errors.As(err, new(account.StrictError)) || !retry.IsPermanent(err) {
+		if !errors.As(err, new(reporting.StrictError)) || !retry.IsPermanent(err) {
 			t.Fatalf("planned %v: the error is %v", planned, err)
 		}
 		reporttest.Find(t, report.ValuesRounded, r.Differences)

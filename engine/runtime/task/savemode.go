@@ -13,9 +13,9 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/fault"
 	"seikan/engine/runtime/hazard"
+	"seikan/engine/runtime/reporting"
 )
 
 // SaveModes prepares the tables of every sink, once per job. A recorded save mode is not run again after a
@@ -26,14 +26,14 @@ func SaveModes(ctx context.Context, guard *hazard.Guard, p *plan.Plan, identity 
 	if err := noteSchemaChanges(ctx, jobs, p, identity); err != nil {
 		return err
 	}
-	fresh := account.NewFreshTables()
+	fresh := reporting.NewFreshTables()
 	for _, pipeline := range p.Pipelines {
 		if err := saveModesOf(ctx, jobs, p, pipeline, identity, allowed, fresh, guard.Reruns(ctx, p, pipeline, identity.Log)); err != nil {
 			return err
 		}
 	}
 	identity.Notes = jobs.Notes(identity.JobID)
-	if err := account.ProbeTargets(ctx, p, identity, fresh); err != nil && ctx.Err() == nil {
+	if err := reporting.ProbeTargets(ctx, p, identity, fresh); err != nil && ctx.Err() == nil {
 		identity.Log.Info("cannot note which targets are empty, so they are not counted", "reason", err)
 	}
 	return ctx.Err()
@@ -47,9 +47,9 @@ func SaveModesOf(ctx context.Context, jobs *state.Jobs, p *plan.Plan, pipeline *
 
 func saveModesOf(
 	ctx context.Context, jobs *state.Jobs, p *plan.Plan, pipeline *plan.Pipeline, identity plugin.Task, allowed func() error,
-	fresh *account.FreshTables, reruns *hazard.Reruns,
+	fresh *reporting.FreshTables, reruns *hazard.Reruns,
 ) error {
-	if err := account.CheckStrict(p.Env, p.Differences); err != nil { // before anything is deleted
+	if err := reporting.CheckStrict(p.Env, p.Differences); err != nil { // before anything is deleted
 		return err
 	}
 	identity.Pipeline = pipeline.ID
@@ -94,7 +94,7 @@ func HasSaveModes(p *plan.Plan) bool {
 }
 
 // hasSaveModes is also true for a sink without save modes whose target is counted, because only a table that SaveModes
-// records is known to have no rows of the run yet. See account.ProbeTargets.
+// records is known to have no rows of the run yet. See reporting.ProbeTargets.
 func hasSaveModes(s *plan.SinkNode) bool {
 	return slices.ContainsFunc(s.Tables, func(t plan.SinkTable) bool {
 		prepares := t.TablePreparer != nil
@@ -109,7 +109,7 @@ const tablesPerSaveMode = 50
 // saveModesOfSink prepares the tables of a sink whose save modes are not recorded yet, and records them.
 func saveModesOfSink(
 	ctx context.Context, jobs *state.Jobs, env plan.Env, p *plan.Pipeline, s *plan.SinkNode, task plugin.Task,
-	allowed func() error, fresh *account.FreshTables, reruns *hazard.Reruns,
+	allowed func() error, fresh *reporting.FreshTables, reruns *hazard.Reruns,
 ) error {
 	if !hasSaveModes(s) {
 		return nil
@@ -160,7 +160,7 @@ func saveModesOfSink(
 			if err := jobs.MarkSaveMode(ctx, task.JobID, sink, names...); err != nil {
 				return err
 			}
-			return account.CheckStrict(env, found) // before further tables are emptied, and before any pipeline writes
+			return reporting.CheckStrict(env, found) // before further tables are emptied, and before any pipeline writes
 		}
 		preparer := g.JoinedPreparer
 		concurrent := preparer != nil && preparer.PreparesConcurrently()
@@ -191,7 +191,7 @@ func applyInChunks(ctx context.Context, task plugin.Task, tables []int, concurre
 // prepareTables applies the save modes of some tables of a group, together if its sink can do that.
 func prepareTables(
 	ctx context.Context, s *plan.SinkNode, g plan.SinkGroup, task plugin.Task, tables []int, allowed func() error,
-	fresh *account.FreshTables,
+	fresh *reporting.FreshTables,
 ) error {
 	if err := keepColumns(ctx, s, g, task, tables); err != nil {
 		return err

@@ -10,8 +10,8 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/reporting"
 )
 
 // savesSplits reports whether the splits must be saved before the first one is read, because a restart without a
@@ -127,13 +127,13 @@ func (pc *PipelineCoordinator) judgeAppends(ctx context.Context) error {
 	if pc.cfg.jobs == nil {
 		return nil
 	}
-	counting, cancel := context.WithTimeout(ctx, cmp.Or(pc.cfg.Timeout/2, account.CountTimeout)) // the checkpoint must not expire
+	counting, cancel := context.WithTimeout(ctx, cmp.Or(pc.cfg.Timeout/2, reporting.CountTimeout)) // the checkpoint must not expire
 	defer cancel()
 	repeated := pc.appends.Judge(counting, pc.cfg.jobs, pc.cfg.Plan.Env, pc.cfg.Pipeline, pc.Task(""), pc.cfg.Manifest.Checkpoint == 0)
 	for _, d := range repeated {
 		pc.account.Reported.Report(pc.cfg.Log, d)
 	}
-	return account.CheckStrict(pc.cfg.Plan.Env, repeated)
+	return reporting.CheckStrict(pc.cfg.Plan.Env, repeated)
 }
 
 func hasRead(m *checkpoint.Manifest) bool {

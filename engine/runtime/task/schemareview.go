@@ -12,7 +12,7 @@ import (
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/drift"
+	"seikan/engine/plugin/schemadrift"
 	"seikan/engine/record"
 )
 
@@ -80,7 +80,7 @@ func noteSchemaChanges(ctx context.Context, jobs *state.Jobs, p *plan.Plan, iden
 		for _, d := range pipeline.Drifts() {
 			if d.Applied == nil && d.Change.Blocked != "" {
 				blocked = retry.Permanent(fmt.Errorf("the schema of table %s has changed: %s; %s",
-					d.Source.Table(), d.Change.Blocked, drift.Remedy))
+					d.Source.Table(), d.Change.Blocked, schemadrift.Remedy))
 			}
 		}
 	}

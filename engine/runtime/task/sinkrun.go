@@ -15,8 +15,8 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/reporting"
 )
 
 // sinkRunner is the goroutine of one sink and replica in a subtask. It has a writer for each group of tables.
@@ -36,7 +36,7 @@ type sinkRunner struct {
 	passed    atomic.Int64        // newest barrier for which it has prepared
 	counters  *Counters           // included in the subtask's counters
 	unstored  []checkpoint.Commit // uncommitted work that a failed checkpoint could not store
-	batchKeys account.BatchKeys   // reused for each batch
+	batchKeys reporting.BatchKeys // reused for each batch
 	adjusting plugin.Task         // for the adjusters, whose rejected rows no writer has taken
 
 	certain map[*sinkTable]map[string]int64 // see markCertain
@@ -157,7 +157,7 @@ func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 	t.observed.Observe(&r.subtask.cfg.Task, &r.node.Tables[t.position], b, &r.batchKeys)
 	if repeated := t.appended.Observe(ctx, &r.subtask.cfg.Task, b); len(repeated) > 0 {
 		r.subtask.cfg.Task.Report(repeated[0])
-		return account.CheckStrict(r.subtask.cfg.Env, repeated)
+		return reporting.CheckStrict(r.subtask.cfg.Env, repeated)
 	}
 	if t.adjuster == nil {
 		return r.writeRows(ctx, t, b)

@@ -16,10 +16,10 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
-	"seikan/engine/runtime/divergence"
 	"seikan/engine/runtime/fault"
+	"seikan/engine/runtime/mirrorcheck"
+	"seikan/engine/runtime/reporting"
 )
 
 // SubtaskConfig is what one subtask of a pipeline needs.
@@ -35,16 +35,16 @@ type SubtaskConfig struct {
 	Budget     *Budget
 	Counters   *Counters
 	Bad        *BadRows
-	Keys       *account.KeySets // nil: repeated keys are not looked for
-	Jobs       *state.Jobs      // nil: the rows of earlier runs are not looked for
-	Interval   time.Duration    // of checkpoints, if Env has none
-	OlderNodes bool             // the plan lacks release.Feeds
+	Keys       *reporting.KeySets // nil: repeated keys are not looked for
+	Jobs       *state.Jobs        // nil: the rows of earlier runs are not looked for
+	Interval   time.Duration      // of checkpoints, if Env has none
+	OlderNodes bool               // the plan lacks release.Feeds
 	// FirstVertex is the ID of the pipeline's source in the job's graph; the other vertices follow. (plan.FirstVertex)
 	FirstVertex int
 	// Ack receives the answer to a barrier. It must not block.
 	Ack func(checkpoint.Ack)
 	// Drift is nil unless the job is watched for drift. It is shared with no other subtask.
-	Drift *divergence.Watch
+	Drift *mirrorcheck.Watch
 }
 
 // Splits hands out the splits of a pipeline: an Enumeration in this process, or a link to the coordinator's

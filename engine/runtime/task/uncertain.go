@@ -7,11 +7,11 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/runtime/account"
+	"seikan/engine/runtime/reporting"
 )
 
 // A checkpoint at an uncertain record.Position stores the last certain one. It also notes which part of its counts follows that
-// position, so that a restart, which reads these rows again, does not count them twice. See account.Rewind.
+// position, so that a restart, which reads these rows again, does not count them twice. See reporting.Rewind.
 
 // uncertainReads has what the reader and the transforms had counted at the last certain position. They are concerned with one split
 // at a time, so only its tables are listed.
@@ -51,7 +51,7 @@ func (u uncertainReads) uncertainCounts(counters map[string]int64) map[string]in
 	for key, before := range u.counters {
 		since[key] = counters[key] - before
 	}
-	return account.Uncertain(since)
+	return reporting.Uncertain(since)
 }
 
 // markCertain saves the counts of a table before its first rows after a certain position.
@@ -72,7 +72,7 @@ func (r *sinkRunner) countsOf(t *sinkTable) map[string]int64 {
 	buffered := t.unwritten - t.rejected.Load()
 	out["SinkWriteCount#"+t.name] += buffered
 	if len(r.subtask.cfg.Pipeline.Sinks) > 1 {
-		out[account.CountKey(account.WrittenRows, r.stepOf(t))] += buffered
+		out[reporting.CountKey(reporting.WrittenRows, r.stepOf(t))] += buffered
 	}
 	return out
 }
@@ -80,9 +80,9 @@ func (r *sinkRunner) countsOf(t *sinkTable) map[string]int64 {
 // uncertainCounts returns the part of the runner's counts that follows the last certain position.
 func (r *sinkRunner) uncertainCounts() (since map[string]int64) {
 	for t, before := range r.certain {
-		since = account.AddCounts(since, Since(r.countsOf(t), before))
+		since = reporting.AddCounts(since, Since(r.countsOf(t), before))
 	}
-	return account.Uncertain(since)
+	return reporting.Uncertain(since)
 }
 
 // announceRows precedes the first rows that the sinks get in this attempt.
@@ -91,7 +91,7 @@ func (c *Subtask) announceRows(ctx context.Context) error {
 		return nil
 	}
 	c.announced = true
-	return account.NoteWriting(ctx, c.cfg.Pipeline, c.cfg.Task, c.cfg.OlderNodes)
+	return reporting.NoteWriting(ctx, c.cfg.Pipeline, c.cfg.Task, c.cfg.OlderNodes)
 }
 
 // hasRecovered is checkpoint.Ack.Recovered for the open splits at a barrier.

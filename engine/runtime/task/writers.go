@@ -9,9 +9,9 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/hazard"
 	"seikan/engine/runtime/rejected"
+	"seikan/engine/runtime/reporting"
 )
 
 var errStreamedState = errors.New("the checkpoint has streamed state of this sink, which this version cannot restore")
@@ -33,7 +33,7 @@ type sinkTable struct {
 	index    int // in the group
 	position int // in the tables of the sink
 	counter  *Counter
-	observed account.Observed
+	observed reporting.Observed
 	earlier  rejected.Watch
 	appended *hazard.Watch // may be nil
 	adjuster *Adjuster     // nil with the default options

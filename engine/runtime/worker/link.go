@@ -14,8 +14,8 @@ import (
 	"seikan/engine/foundation/secret"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/reporting"
 	"seikan/engine/runtime/rpc"
 	"seikan/engine/runtime/task"
 )
@@ -126,7 +126,7 @@ func (r *runningTask) runSubtask(ctx context.Context, shared *sharedPlan) error 
 		Interval:    r.w.cfg.Interval,
 		FirstVertex: shared.plan.FirstVertex(r.spec.Pipeline),
 		Ack: func(a checkpoint.Ack) {
-			a.Account.Differences = account.ForAllNodes(shared.plan, a.Account.Differences)
+			a.Account.Differences = reporting.ForAllNodes(shared.plan, a.Account.Differences)
 			coordinator.ack(a)
 		},
 		OlderNodes: !shared.plan.Has(release.Feeds),

@@ -7,8 +7,8 @@ import (
 	"maps"
 
 	"seikan/engine/plan"
-	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/fault"
+	"seikan/engine/runtime/reporting"
 	"seikan/engine/runtime/rpc"
 	"seikan/engine/runtime/task"
 )
@@ -29,7 +29,7 @@ type sharedPlan struct {
 	err     error
 	budget  *task.Budget
 	badRows *task.BadRows
-	keys    *account.KeySets
+	keys    *reporting.KeySets
 
 	madeFor rpc.TaskKey // the task that needed the plan first
 	cancel  context.CancelFunc
@@ -112,7 +112,7 @@ func (w *Worker) makePlan(ctx context.Context, p *sharedPlan, jobID string) erro
 	if p.budget == nil {
 		p.budget = task.JobBudget(built.Env)
 		p.badRows = task.NewBadRows(built, log, w.cfg.Jobs, w.cfg.Blobs, jobID)
-		p.keys = account.NewKeySets()
+		p.keys = reporting.NewKeySets()
 	}
 	return nil
 }

@@ -11,7 +11,7 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/drift"
+	"seikan/engine/plugin/schemadrift"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
@@ -309,7 +309,7 @@ func (c *collector) flush(ctx context.Context, end *endReason) error {
 	w := &window{rejected: c.rejected}
 	for _, r := range c.changed {
 		b, err := r.batch()
-		if errors.Is(err, drift.ErrMisfit) {
+		if errors.Is(err, schemadrift.ErrMisfit) {
 			c.follower.stopHeld(r.schema.Table(), err)
 			continue
 		}

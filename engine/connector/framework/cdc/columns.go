@@ -6,7 +6,7 @@ import (
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/drift"
+	"seikan/engine/plugin/schemadrift"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
@@ -52,8 +52,8 @@ func (t *endReason) described() string {
 }
 
 // project returns the projection between two definitions by name, or nil if their rows are the same.
-func project(from, to *record.Schema) (*drift.Projection, error) {
-	p := drift.ByName(from, to)
+func project(from, to *record.Schema) (*schemadrift.Projection, error) {
+	p := schemadrift.ByName(from, to)
 	if p == nil {
 		return nil, nil
 	}

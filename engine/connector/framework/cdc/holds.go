@@ -9,7 +9,7 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/drift"
+	"seikan/engine/plugin/schemadrift"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
@@ -60,13 +60,13 @@ func (s *source) mayHold(task plugin.Task, table string) bool {
 	return s.changes == Evolve && (s.approval != "" || task.Targets().Masked(table))
 }
 
-func (s *source) driftOf(kept, now *record.Schema, h hold) *drift.Drift {
-	return drift.Between(s.capture.Visible(kept), s.capture.Visible(now), h.History)
+func (s *source) driftOf(kept, now *record.Schema, h hold) *schemadrift.Drift {
+	return schemadrift.Between(s.capture.Visible(kept), s.capture.Visible(now), h.History)
 }
 
 // held returns how a table differs from the definition that its targets have, or nil unless the table is held. kept and now may
 // be nil. A table that has been held stays so, because its targets have missed values.
-func (s *source) held(task plugin.Task, kept, now *record.Schema, h hold) *drift.Drift {
+func (s *source) held(task plugin.Task, kept, now *record.Schema, h hold) *schemadrift.Drift {
 	if kept == nil || now == nil || h.Approval != "" || !s.mayHold(task, now.Table()) {
 		return nil
 	}
@@ -79,7 +79,7 @@ func (s *source) held(task plugin.Task, kept, now *record.Schema, h hold) *drift
 }
 
 // heldIn is held for a table of a section, which may have failed.
-func (s *source) heldIn(task plugin.Task, sec *section, table string) *drift.Drift {
+func (s *source) heldIn(task plugin.Task, sec *section, table string) *schemadrift.Drift {
 	kept := cmp.Or(sec.Kept[table], sec.States[table].Target)
 	if kept == nil {
 		return nil
@@ -98,7 +98,7 @@ func (e *enumerator) issued() *section {
 }
 
 // relaxes reports whether the targets of a held table must let columns allow null before further rows.
-func relaxes(d *drift.Drift) bool { return len(d.Relaxed) > 0 && d.Blocked() == "" }
+func relaxes(d *schemadrift.Drift) bool { return len(d.Relaxed) > 0 && d.Blocked() == "" }
 
 // altersTargets reports whether a section begins with changes to the definitions in Kept.
 func (e *enumerator) altersTargets(sec *section) bool {
@@ -140,12 +140,12 @@ func (e *enumerator) withhold(next *section, change *endReason) bool {
 	kept := cmp.Or(next.Kept[name], change.Before)
 	_, visible := e.source.visibleChanges(change.Before, change.Schema, change.Changes)
 	h := next.Holds[name]
-	h.History = drift.Identities(kept, slices.Concat(h.History, visible))
+	h.History = schemadrift.Identities(kept, slices.Concat(h.History, visible))
 	if next.Kept[name] == nil && e.source.held(e.task, kept, change.Schema, h) == nil {
 		return false
 	}
 	e.log.Warn("the columns of a table have changed, and the target keeps its own",
-		"table", name, "change", abridged(change.described()), "help", drift.Remedy)
+		"table", name, "change", abridged(change.described()), "help", schemadrift.Remedy)
 	h.Source = change.Schema
 	next.keep(kept)
 	next.Holds.set(name, h)
@@ -196,7 +196,7 @@ func (e *enumerator) decide(ctx context.Context, last, next *section, in inciden
 }
 
 // reportErased reports the dropped columns that an approval leaves in targets which cannot keep their values.
-func (e *enumerator) reportErased(d *drift.Drift, decision schemachange.Decision) {
+func (e *enumerator) reportErased(d *schemadrift.Drift, decision schemachange.Decision) {
 	table := d.Source.Table()
 	if !e.task.Targets().ReplacesRows(table) {
 		return
@@ -204,7 +204,7 @@ func (e *enumerator) reportErased(d *drift.Drift, decision schemachange.Decision
 	written := d.Approve(decision).Target
 	for _, c := range d.Target.Columns {
 		if written.Index(c.Name) < 0 {
-			e.task.Report(drift.Erased(table, c.Name))
+			e.task.Report(schemadrift.Erased(table, c.Name))
 		}
 	}
 }
@@ -216,7 +216,7 @@ func (e *enumerator) writesNulls(sec *section, table string) bool {
 }
 
 // decided returns the change that a decision is about, or nil if the table has changed again.
-func (e *enumerator) decided(next *section, in incident) *drift.Drift {
+func (e *enumerator) decided(next *section, in incident) *schemadrift.Drift {
 	if d := e.source.heldIn(e.task, next, in.Table); d != nil && d.ID() == in.SchemaChange {
 		return d
 	}
@@ -249,7 +249,7 @@ func (e *enumerator) snapshotColumns(t *record.Schema) *record.Schema {
 }
 
 // heldOutput is output for a table that is held.
-func (r *reader) heldOutput(sec *section, t *record.Schema, d *drift.Drift) output {
+func (r *reader) heldOutput(sec *section, t *record.Schema, d *schemadrift.Drift) output {
 	name := t.Table()
 	known := r.tables[name]
 	out := output{schema: known, held: d}
@@ -288,7 +288,7 @@ func (f *follower) sparedColumns(table int) (columns []int) {
 }
 
 // relaxation returns the change that lets columns allow null, or nil if none is needed.
-func (r *reader) relaxation(d *drift.Drift) *record.SchemaChange {
+func (r *reader) relaxation(d *schemadrift.Drift) *record.SchemaChange {
 	if len(d.Relaxed) == 0 {
 		return nil
 	}

@@ -6,22 +6,22 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
-	"seikan/engine/plugin/drift"
+	"seikan/engine/plugin/schemadrift"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
 
 // output is how the rows of a table leave the reader.
 type output struct {
-	change     *record.SchemaChange // comes before the rows; nil if the writers know the columns
-	schema     *record.Schema       // of the rows
-	projection *drift.Projection    // nil if the rows have the columns of the log
-	held       *drift.Drift         // nil unless the table is held
-	relaxation *record.SchemaChange // comes before change; may be nil
+	change     *record.SchemaChange    // comes before the rows; nil if the writers know the columns
+	schema     *record.Schema          // of the rows
+	projection *schemadrift.Projection // nil if the rows have the columns of the log
+	held       *schemadrift.Drift      // nil unless the table is held
+	relaxation *record.SchemaChange    // comes before change; may be nil
 }
 
 // projectionFrom returns the projection for rows that have other columns than those of the log.
-func (o output) projectionFrom(from *record.Schema) (*drift.Projection, error) {
+func (o output) projectionFrom(from *record.Schema) (*schemadrift.Projection, error) {
 	if o.held != nil {
 		return o.held.Projection(from, o.schema), nil
 	}
@@ -192,7 +192,7 @@ func (f *follower) openTable(table int) (change *record.SchemaChange, err error)
 			return nil, f.fail(name, err)
 		}
 	case d.Blocked() != "":
-		f.stopHeld(name, advice.Errorf("%s; %s", advice.Text(d.Blocked()), advice.Text(drift.Remedy)))
+		f.stopHeld(name, advice.Errorf("%s; %s", advice.Text(d.Blocked()), advice.Text(schemadrift.Remedy)))
 		return nil, nil
 	default:
 		f.outputs[table] = f.reader.heldOutput(sec, sec.Tables[table], d)

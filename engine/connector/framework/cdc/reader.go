@@ -6,7 +6,7 @@ import (
 
 	"seikan/engine/format/changelog"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/drift"
+	"seikan/engine/plugin/schemadrift"
 	"seikan/engine/record"
 )
 
@@ -20,10 +20,10 @@ type reader struct {
 	follower *follower                 // nil while a table is read
 	ended    []*record.Batch           // final batches of splits that were abandoned
 
-	change     *record.SchemaChange // comes before the next rows of a snapshot; nil if the writers know their columns
-	projection *drift.Projection    // of these rows; nil if they have all columns
-	pass       int                  // of these rows
-	swapping   bool                 // that pass is a swap
+	change     *record.SchemaChange    // comes before the next rows of a snapshot; nil if the writers know their columns
+	projection *schemadrift.Projection // of these rows; nil if they have all columns
+	pass       int                     // of these rows
+	swapping   bool                    // that pass is a swap
 
 	records   *changelog.Records // see source
 	delivered []Transaction      // transactions that a snapshot may not contain yet, see containsDelivered
