@@ -16,6 +16,12 @@ type Replica interface {
 	AwaitPrimary(ctx context.Context, confirm bool) error
 }
 
+// TransactionLister is a Database that can tell what its open transactions have written, which its log shows only at their commit.
+type TransactionLister interface {
+	// UncommittedWrites returns the names of those tables that an open transaction has changed.
+	UncommittedWrites(ctx context.Context, tables []*record.Schema) ([]string, error)
+}
+
 // LaterWrites implements plugin.ChangeEnumerator. It reads the log from where the next section begins, and confirms nothing.
 func (e *enumerator) LaterWrites(ctx context.Context) (writes map[string]int64, err error) {
 	if e.Next == nil {
@@ -27,7 +33,7 @@ func (e *enumerator) LaterWrites(ctx context.Context) (writes map[string]int64, 
 		}
 		e.confirmed = true // it may take a whole heartbeat period, and the writers were stopped before the cutover
 	}
-	if writes, err = e.loggedWrites(ctx); err != nil || e.source.pattern == nil {
+	if writes, err = e.writtenTables(ctx); err != nil || e.source.pattern == nil {
 		return writes, err
 	}
 	var known []string
@@ -41,7 +47,28 @@ func (e *enumerator) LaterWrites(ctx context.Context) (writes map[string]int64, 
 	return writes, err
 }
 
-// loggedWrites returns the result of LaterWrites for the tables of the next section.
+// writtenTables returns the result of LaterWrites for the tables of the next section. It looks at the open transactions first, so
+// that one which commits meanwhile is in the log.
+func (e *enumerator) writtenTables(ctx context.Context) (map[string]int64, error) {
+	lister, ok := e.source.db.(TransactionLister)
+	if !ok {
+		return e.loggedWrites(ctx)
+	}
+	uncommitted, err := lister.UncommittedWrites(ctx, e.Next.Tables)
+	if err != nil {
+		return nil, err
+	}
+	writes, err := e.loggedWrites(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, table := range uncommitted {
+		writes[table] += 0
+	}
+	return writes, nil
+}
+
+// loggedWrites counts the changes that the log has after the beginning of the next section.
 func (e *enumerator) loggedWrites(ctx context.Context) (map[string]int64, error) {
 	from := e.Next.From.Offset
 	log, err := e.keeper.open(ctx, e.source.db, from, e.Next.Tables)
