@@ -40,7 +40,6 @@ func (s *Server) watchItself(ctx context.Context) {
 	s.Background.Go(func() { s.figures.size.watch(ctx, s.jobs, s.PollInterval) })
 	s.Background.Go(func() { s.watchEpoch(ctx) })
 	s.Background.Go(func() { s.watchDisk(ctx) })
-	s.Background.Go(func() { s.leader.gate.allowJournal(ctx) })
 	s.Background.Go(func() { s.watchJars(ctx) })
 	s.Background.Go(func() { s.watchGroups(ctx) })
 	s.Background.Go(func() { s.profileOnSignal(ctx) })

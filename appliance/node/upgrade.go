@@ -35,7 +35,6 @@ type memberRelease struct {
 const (
 	askReleaseWithin    = 2 * time.Second
 	recordReleasesEvery = 250 * time.Millisecond
-	allowJournalEvery   = 10 * time.Second
 )
 
 // gossiped returns the members with the releases that gossip knows.
@@ -90,18 +89,6 @@ func (g *upgradeGate) oldest(ctx context.Context) (memberRelease, error) {
 func (g *upgradeGate) has(ctx context.Context, f release.Feature) (bool, error) {
 	oldest, err := g.oldest(ctx)
 	return err == nil && f.In(oldest.release), err
-}
-
-// allowJournal lets the state store use its journal while all members have it.
-func (g *upgradeGate) allowJournal(ctx context.Context) {
-	for more := true; more; more = clock.Sleep(ctx, allowJournalEvery) == nil {
-		if leader, _ := g.Raft.Leader(); leader == "" { // it may not know the members yet
-			continue
-		}
-		if upgraded, err := g.has(ctx, release.RaftJournal); err == nil {
-			g.Raft.UseJournal(upgraded)
-		}
-	}
 }
 
 // ask gets the release from a member itself. A node that has just joined is not in gossip yet.

@@ -32,7 +32,6 @@ type Node struct {
 	changes     chan bool              // wakes follow
 	swapping    sync.Mutex             // held while the node gains or loses its replica
 	pages       pageReader
-	journaling  atomic.Bool // see UseJournal
 
 	lock      *os.File
 	cancel    context.CancelFunc // ends ctx
@@ -247,14 +246,8 @@ func (n *Node) useStore(st *store.Store) error {
 	if err != nil {
 		return err
 	}
-	journal, err := insertJournal(logs, filepath.Join(st.Path(), journalFile), &n.journaling)
-	if err != nil {
-		return err
-	}
 	st.RegisterLeaderChange(n.changes)
-	if old := n.current.Swap(&openedStore{st, inner, logs, journal}); old != nil {
-		old.journal.close()
-	}
+	n.current.Store(&openedStore{st, inner, logs})
 	return setCommitTimeout(inner, n.cfg.commitInterval())
 }
 
@@ -267,9 +260,6 @@ func openGuarded(st *store.Store, dir string) (err error) {
 			err = fmt.Errorf("panic: %v", p)
 		}
 	}()
-	if err := replayJournal(dir); err != nil {
-		return err
-	}
 	if err := repairSnapshotMeta(dir); err != nil {
 		return fmt.Errorf("repair the newest snapshot: %w", err)
 	}
@@ -290,7 +280,7 @@ func (n *Node) Close() error {
 		n.rememberFirstMembers()
 		err := n.svc.Close()
 		n.raftGate.Load().closeIncoming()
-		err = errors.Join(err, n.clusterGate.Load().Close(), n.closeStore(), n.raftGate.Load().Close())
+		err = errors.Join(err, n.clusterGate.Load().Close(), closeInTime(n.st(), time.After(closeWithin)), n.raftGate.Load().Close())
 		err = errors.Join(err, n.cfg.Raft.Close(), n.cfg.Cluster.Close())
 		n.swapping.Unlock()
 		n.wg.Wait()
@@ -302,21 +292,7 @@ func (n *Node) Close() error {
 	return n.closeErr
 }
 
-// closeStore leaves all entries in bbolt's file.
-func (n *Node) closeStore() error {
-	if err := closeInTime(n.st(), time.After(closeWithin)); err != nil {
-		return err
-	}
-	if err := replayJournal(n.st().Path()); err != nil {
-		n.cfg.Log.Info("the journal of the state store stays until the next start", "error", err)
-	}
-	return nil
-}
-
 func (n *Node) release() {
-	if opened := n.current.Load(); opened != nil {
-		opened.journal.close()
-	}
 	n.pages.close()
 	if n.capture != nil {
 		n.capture.close()

@@ -82,7 +82,6 @@ func openNode(t testing.TB, dir, addr string, change ...func(*Config)) (*testNod
 		_ = ln.Close()
 		return nil, err
 	}
-	n.UseJournal(true)
 	nodesAt.Store(ln.Addr().String(), n.ID())
 	tn := &testNode{Node: n, cfg: cfg, ln: ln}
 	t.Cleanup(func() { _ = tn.stop() })

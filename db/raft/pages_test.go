@@ -67,3 +67,10 @@ func TestABackupIsConsistentDuringWritesAndCheckpoints(t *testing.T) {
 		})
 	}
 }
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -34,10 +34,9 @@ type replica struct {
 
 // openedStore is rqlite's store and the raft inside it.
 type openedStore struct {
-	st      *store.Store
-	inner   *hraft.Raft
-	logs    hraft.LogStore
-	journal *journal
+	st    *store.Store
+	inner *hraft.Raft
+	logs  hraft.LogStore
 }
 
 func (r *replica) st() *store.Store { return r.current.Load().st }

@@ -32,8 +32,6 @@ const (
 	BuiltInAuthority Feature = "0.6.0"
 	// UndoablePauses records in each job which bulk pause has paused it. An older node would forget that.
 	UndoablePauses Feature = "0.6.0"
-	// RaftJournal syncs new entries of the Raft log to a journal. A node that is rolled back after a crash would lose them.
-	RaftJournal Feature = "0.6.0"
 )
 
 // The features of 0.5.0.
