@@ -1,5 +1,5 @@
 # In the root of the repository:  docker build -f packaging/container/Dockerfile -t seikan:0.6.0 .
-FROM docker.io/library/golang:1.26-bookworm AS build
+FROM docker.io/library/golang:1.27-bookworm AS build
 WORKDIR /src
 COPY . .
 RUN make image-files && mv build/stage/image-* /files

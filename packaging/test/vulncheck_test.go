@@ -49,7 +49,7 @@ func TestVulncheckFailsIfAVulnerableFunctionIsCalled(t *testing.T) {
 	for function, want := range outputs {
 		dir := t.TempDir()
 		program := "package main\n\nimport \"strings\"\n\nfunc main() { println(strings." + function + "(\"a\")) }\n"
-		for name, text := range map[string]string{"go.mod": "module program\n\ngo 1.26\n", "main.go": program} {
+		for name, text := range map[string]string{"go.mod": "module program\n\ngo 1.27\n", "main.go": program} {
 			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
 				t.Fatal(err)
 			}

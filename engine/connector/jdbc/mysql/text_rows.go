@@ -18,8 +18,8 @@ import (
 // the driver instead. The driver still reads it, so TLS, timeouts, cancellation and the errors of the server work as for any query.
 
 // readRowPacket is the method with which the driver's Next begins. It returns io.EOF after the last row, and its result is valid until
-// the next call. The compiler cannot check this declaration, so TestTheDriverHasTheReviewedVersion does. From Go 1.27 on, the driver
-// exports the same through driver.RowsColumnScanner, which should then replace it.
+// the next call. The compiler cannot check this declaration, so TestTheDriverHasTheReviewedVersion does. driver.RowsColumnScanner would
+// take a call for each value, and gives no access to the rows that follow in the buffer.
 //
 //go:linkname readRowPacket github.com/go-sql-driver/mysql.(*mysqlRows).readRowPacket
 func readRowPacket(rows unsafe.Pointer, binary bool) ([]byte, error)
