@@ -78,7 +78,7 @@ func (b *bench) seatunnel() (err error) {
 	one, oneErr := v.fileLoad("CSV to JSON", "json", 1, 1) // SeaTunnel's FakeSource would sleep for a second
 	parquet, parquetErr := v.fileLoad("CSV to Parquet", "parquet", versusParallelism, rows/versusParallelism)
 	table, tableErr := v.tableLoad(rows)
-	java, err := output(exec.Command("java", "--version"))
+	java, err := output(exec.Command(b.env["SEATUNNEL_PEER_JAVA"], "--version"))
 	if err = errors.Join(err, oneErr, parquetErr, tableErr); err != nil {
 		return err
 	}

@@ -6,7 +6,7 @@ part_init 29100
 V=${APICURIO_VERSION:-2.6.13.Final}
 HOME_DIR=$PARTS_CACHE/apicurio-$V
 
-part_install() { _locked apicurio unpack; }
+part_install() { part_jdk; _locked apicurio unpack; }
 unpack() {
   [ ! -e "$HOME_DIR/.ok" ] || return 0
   say "maven: apicurio-registry-app $V"

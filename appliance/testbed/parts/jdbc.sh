@@ -7,7 +7,6 @@ NAME=jdbc
 part_init 30092
 
 part_install() {
-  command -v javac >/dev/null || part_apt default-jdk-headless
   _locked jdbc drivers
   JARS=$PARTS_CACHE/jdbc-drivers
 }

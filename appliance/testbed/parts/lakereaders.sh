@@ -10,8 +10,8 @@ part_init 0
 export AWS_EC2_METADATA_DISABLED=true
 
 part_install() {
-  _locked lakereaders part_venv lakereaders 'pyiceberg[pyarrow,hive,pyiceberg-core]==0.12.0' duckdb==1.5.5 duckdb-extension-{iceberg,avro,httpfs}==1.5.5 \
-    pandas==3.1.2 fastparquet==2026.11.0 fastavro==1.15.0 openpyxl==3.1.5 deltalake==1.7.0
+  _locked lakereaders part_venv lakereaders 'pyiceberg[pyarrow,hive,pyiceberg-core]==0.12.0' duckdb==2.0.0 duckdb-extension-{iceberg,avro,httpfs}==2.0.0 \
+    pandas==3.1.2 fastparquet==2026.11.0 fastavro==1.16.0 openpyxl==3.1.5 deltalake==1.8.0
 }
 case ${1:-install} in
 python) part_install >&2; shift; exec "$VENV/bin/python" "$@" ;;

@@ -8,7 +8,7 @@ PW=parts-secret
 
 part_install() {
   part_conda mongodb-8.3 mongodb=8.3
-  _locked pymongo part_venv pymongo 'pymongo>=4.10,<5'   # conda-forge has no mongosh
+  _locked pymongo part_venv pymongo 'pymongo>=4.21,<5'   # conda-forge has no mongosh
 }
 part_start() {
   need_ports "$PORT"

@@ -7,7 +7,6 @@ part_init 0
 DEBEZIUM=3.7.1.Final APITAP=0.63.0
 
 part_install() {
-  command -v javac >/dev/null || part_apt default-jdk-headless
   part_apt pgcopydb pgloader mydumper mariadb-client time
   _locked peers libraries
 }

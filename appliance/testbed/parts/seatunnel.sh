@@ -33,7 +33,7 @@ launcher() { # script jvm-options-file main-class
 export SEATUNNEL_HOME=\$(cd "\$(dirname "\$0")/.." && pwd) HZ_PHONE_HOME_ENABLED=false
 unset ST_DOCKER_MEMBER_LIST
 c=\$SEATUNNEL_HOME/config
-exec java "@\$c/$2" \${JvmOption:-} -Dhazelcast.phone.home.enabled=false -Djava.net.preferIPv4Stack=true \\
+exec "$PARTS_JDK/bin/java" "@\$c/$2" \${JvmOption:-} -Dhazelcast.phone.home.enabled=false -Djava.net.preferIPv4Stack=true \\
   --add-modules=java.se --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED --add-opens=java.base/{java.lang,java.net,java.nio,java.util,sun.nio.ch}=ALL-UNNAMED \\
   --add-opens={java.management/sun.management,jdk.management/com.sun.management.internal}=ALL-UNNAMED \\
   -Dseatunnel.config="\$c/seatunnel.yaml" -Dhazelcast.config="\$c/hazelcast.yaml" -Dhazelcast.client.config="\$c/hazelcast-client.yaml" \\
@@ -123,7 +123,7 @@ part_start() {
   part_spawn node - "$H/bin/seatunnel-cluster.sh"
   part_wait node 180 has_worker
 }
-home_env() { ex SEATUNNEL_PEER_HOME "$H"; ex SEATUNNEL_PEER_VERSION $V; }
+home_env() { ex SEATUNNEL_PEER_HOME "$H"; ex SEATUNNEL_PEER_VERSION $V; ex SEATUNNEL_PEER_JAVA "$PARTS_JDK/bin/java"; }
 part_env() { home_env; ex SEATUNNEL_PEER_REST "$REST"; }
 case ${1:-start} in
 start) part_install >&2; part_running || make_home; home_env ;;

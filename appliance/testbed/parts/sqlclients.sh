@@ -7,10 +7,10 @@ part_init 0
 
 # duckdb and its extension must have the same version.
 packages=(
-  pyrqlite==2.2.3 sqlalchemy-rqlite==2.0 SQLAlchemy==2.1.10 pandas==3.1.2
-  datasette==0.65.7 duckdb==1.5.5 duckdb-extension-sqlite-scanner==1.5.5
-  'psycopg[binary]==3.3.10'
-  pyarrow==26.0.1 openpyxl==3.1.5
+  pyrqlite==2.2.3 sqlalchemy-rqlite==2.0 SQLAlchemy==2.1.11 pandas==3.1.2
+  datasette==0.65.8 duckdb==2.0.0 duckdb-extension-sqlite-scanner==2.0.0
+  'psycopg[binary]==3.3.11'
+  pyarrow==27.0.0 openpyxl==3.1.5
 )
 rqlite=v8.43.4
 shell=$PARTS_CACHE/bin/rqlite

@@ -6,7 +6,7 @@ part_init 0
 
 part_install() {
   # Loading needs none of the SQL drivers that pydoris depends on.
-  part_venv pydoris --no-deps --no-compile pydoris==1.2.0 requests==2.32.3 urllib3==2.2.3 idna==3.10 certifi==2024.8.30 charset-normalizer==3.4.0
+  part_venv pydoris --no-deps --no-compile pydoris==1.2.0 requests==2.34.2 urllib3==2.8.1 idna==3.22 certifi==2026.10.19.post1 charset-normalizer==3.5.3
   part_jars starrocks-sdk <<'XML'
 <dependencies>
   <dependency>
