@@ -22,6 +22,9 @@ import (
 var (
 	baseOptions = []string{"-XX:+UseSerialGC", "-XX:-UsePerfData", "-XX:+ExitOnOutOfMemoryError", "-Dfile.encoding=UTF-8"}
 	inherited   = lazyregexp.New(`^(PATH|HOME|LANG|LC_ALL|LD_LIBRARY_PATH|TNS_ADMIN|ORACLE_HOME|KRB5\w*)=`)
+	// Java 24 and later warn of each library that uses native code or sun.misc.Unsafe, which would bury the cause of an exit.
+	// Older ones refuse the options that turn this off.
+	warnings = lazyregexp.New(`(?m)^WARNING: .*\n`)
 )
 
 // Program is a Java program that reads frames from its standard input, and exits at its end. It writes one byte to descriptor 3 when it
@@ -136,11 +139,11 @@ func (p *Process) Stop(grace time.Duration) {
 // Kill ends the process at once, and does not wait.
 func (p *Process) Kill() { _ = p.process.Kill() }
 
-// tail keeps the end of a program's output.
+// tail keeps the end of a program's output, without the JVM's warnings.
 type tail []byte
 
 func (t *tail) Write(p []byte) (int, error) {
-	*t = append(*t, p...)
+	*t = []byte(warnings.ReplaceAllString(string(*t)+string(p), ""))
 	*t = (*t)[max(len(*t)-1000, 0):]
 	return len(p), nil
 }
