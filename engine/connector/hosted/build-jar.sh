@@ -1,5 +1,6 @@
 #!/bin/sh
-# build-jar.sh STARTER [FILE] compiles java/ against seatunnel-starter 2.3.8 to host.jar, or to FILE. With JDK 17, the result is reproducible.
+# build-jar.sh STARTER [FILE] compiles java/ against seatunnel-starter 2.3.8 to host.jar, or to FILE. With JDK 25, the result is reproducible.
+# It targets Java 8, which many users of SeaTunnel run.
 set -eu
 export LC_ALL=C
 here=$(cd "$(dirname "$0")" && pwd)

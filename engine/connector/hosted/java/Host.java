@@ -42,6 +42,7 @@ public final class Host {
         try {
             Thread.currentThread().setContextClassLoader(new PluginLoader(Arrays.copyOfRange(args, 3, args.length)));
             Log.install();
+            Subjects.install(Thread.currentThread().getContextClassLoader());
             Plugin plugin = new Plugin(args[1].equals("source"), args[2]);
             responses.write(0);
             serve(requests, plugin);

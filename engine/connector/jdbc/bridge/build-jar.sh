@@ -1,5 +1,6 @@
 #!/bin/sh
-# Compiles Bridge.java to bridge.jar, or to the given file. With JDK 17, the result is reproducible.
+# Compiles Bridge.java to bridge.jar, or to the given file. With JDK 25, the result is reproducible.
+# It targets Java 8, which many users of SeaTunnel run.
 set -eu
 cd "$(dirname "$0")"
 jar=${1:-$PWD/bridge.jar}
