@@ -187,10 +187,10 @@ func FuzzGTIDs(f *testing.F) {
 		if set == nil || set.IsEmpty() {
 			return
 		}
-		_, isMySQL := set.(taggedSet)
-		copies := []gtidSet{set.Clone(), parseGTIDs(set.String(), !isMySQL)}
-		if isMySQL {
-			copies = append(copies, decodeTaggedSet(set.Encode()))
+		_, isMaria := set.(mariaSet)
+		copies := []gtidSet{set.Clone(), parseGTIDs(set.String(), isMaria)}
+		if !isMaria {
+			copies = append(copies, decodeMySQLSet(set.Encode()))
 		}
 		for i, other := range copies {
 			if other == nil || !other.Equal(set) {

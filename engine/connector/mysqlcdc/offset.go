@@ -3,8 +3,6 @@ package mysqlcdc
 import (
 	"cmp"
 	"fmt"
-	"maps"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -55,9 +53,9 @@ type gtidSet = mysql.GTIDSet
 
 // parseGTIDs returns nil for an empty or invalid text. Files name the place then.
 func parseGTIDs(text string, mariadb bool) gtidSet {
-	var set gtidSet = taggedSet{}
+	var set gtidSet = &mysql.MysqlGTIDSet{}
 	if mariadb {
-		set = &mysql.MariadbGTIDSet{Sets: map[uint32]map[uint32]*mysql.MariadbGTID{}}
+		set = mariaSet{}
 	}
 	if text == "" || set.Update(text) != nil {
 		return nil
@@ -69,11 +67,8 @@ func parseGTIDs(text string, mariadb bool) gtidSet {
 // has read past a failover knows one of each server.
 func resumePoint(text string, mariadb bool) gtidSet {
 	set := parseGTIDs(text, mariadb)
-	if all, ok := set.(*mysql.MariadbGTIDSet); ok {
-		for domain, servers := range all.Sets {
-			last := slices.MaxFunc(slices.Collect(maps.Values(servers)), func(a, b *mysql.MariadbGTID) int { return cmp.Compare(a.SequenceNumber, b.SequenceNumber) })
-			all.Sets[domain] = map[uint32]*mysql.MariadbGTID{last.ServerID: last}
-		}
+	if all, ok := set.(mariaSet); ok {
+		return all.lastOfEachDomain()
 	}
 	return set
 }
@@ -81,7 +76,7 @@ func resumePoint(text string, mariadb bool) gtidSet {
 // previousGTIDs returns the transactions of all files before one, as its first events have them.
 func previousGTIDs(e *event) gtidSet {
 	if e.kind == previousGTIDsEvent {
-		return decodeTaggedSet(e.body)
+		return decodeMySQLSet(e.body)
 	}
 	c := cursor{b: e.body}
 	var texts []string

@@ -13,7 +13,6 @@ import (
 	"runtime/debug"
 	"runtime/pprof"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 )
@@ -70,9 +69,7 @@ func (r *Recorder) Start(dir string) error {
 	r.mu.Unlock()
 	r.record()
 	active.Store(r)
-	// With this setting, the runtime prints the labels of goroutines in their stacks.
-	godebug := strings.TrimPrefix(os.Getenv("GODEBUG")+",tracebacklabels=1", ",")
-	return os.Setenv("GODEBUG", godebug)
+	return nil
 }
 
 // createEvidence directs the runtime's crash output to an empty file, and returns the empty journal.
