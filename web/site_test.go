@@ -26,7 +26,7 @@ const goroutines = `goroutine 1 [chan receive, 5 minutes]:
 main.main()
 	/src/seikan/appliance/main.go:11 +0x1d
 
-goroutine 34 [running]:
+goroutine 34 [running] {job: 7}:
 runtime/debug.Stack(0xc000012345)
 	/go/src/runtime/debug/stack.go:26 +0x5e
 seikan/engine/task.(*Chain).Run(0xc0000b4000, {0x1, 0x2})

@@ -40,7 +40,7 @@ func (a *API) RunningThreads(c *Call) error {
 }
 
 var (
-	goroutineLine = lazyregexp.New(`^goroutine (\d+)(?: [^\[]*)? ?\[([^\]]*)\]:$`)
+	goroutineLine = lazyregexp.New(`^goroutine (\d+)(?: [^\[]*)? ?\[([^\]]*)\](?: \{.*\})?:$`)
 	arguments     = lazyregexp.New(`\([^()]*\)$`)
 )
 

@@ -85,8 +85,9 @@ func readEvidence(path string) ([]byte, time.Time) {
 
 var (
 	// goroutineHeader matches the first line of a stack. Goroutine 0 is the runtime's own.
-	goroutineHeader = lazyregexp.New(`(?m)^goroutine [1-9].*\]:$`)
-	jobLabel        = lazyregexp.New(`labels:\{.*"` + label + `": "([^"]*)"`)
+	goroutineHeader = lazyregexp.New(`(?m)^goroutine [1-9].*[\]}]:$`)
+	// jobLabel matches {job: 7}, and also labels:{"job": "7"} in the crash of a program that Go 1.26 built.
+	jobLabel = lazyregexp.New(`[{ ]"?` + label + `"?: "?([^",}]*)`)
 	// outOfMemory matches the functions in which the runtime gives up for lack of memory. It does not copy its message
 	// to the crash output.
 	outOfMemory = lazyregexp.New(`(?m)^runtime\.throw\(.*\n.*\nruntime\.(sysMap|sysUsed|\(\*mcache\)\.|\(\*mheap\)\.sysAlloc|\(\*pageAlloc\)\.grow|` +
