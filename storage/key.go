@@ -127,10 +127,8 @@ func (v *Values) Bool(key string) bool {
 // OneOf returns the value of a key in lower case. A value must be one of the choices.
 func (v *Values) OneOf(key string, choices ...string) string {
 	text := strings.ToLower(v.given[key])
-	for _, c := range choices {
-		if text == c {
-			return text
-		}
+	if slices.Contains(choices, text) {
+		return text
 	}
 	if text != "" {
 		v.Fail(key, "expected one of %s, got %q", strings.Join(choices, ", "), text)

@@ -36,8 +36,7 @@ func TestReadKeysCollectsAllErrors(t *testing.T) {
 		`b: expected a size from 1G to 2G, got "1M"`, `c: expected a size from 0 to 10, got "maybe"`}
 	var got []string
 	for _, err := range v.Errors() {
-		var e *KeyError
-		if !errors.As(err, &e) {
+		if _, ok := errors.AsType[*KeyError](err); !ok {
 			t.Errorf("%v is no KeyError", err)
 		}
 		got = append(got, err.Error())

@@ -180,7 +180,7 @@ func TestMetricsHaveNamesAndLabelsOfSeaTunnel(t *testing.T) {
 			h = s.v2
 		}
 		var out []string
-		for _, line := range strings.Split(ask(h, "GET", path, ""), "\n") {
+		for line := range strings.SplitSeq(ask(h, "GET", path, ""), "\n") {
 			name := strings.TrimPrefix(strings.TrimPrefix(line, "# HELP "), "# TYPE ")
 			if strings.HasPrefix(name, "process_") || strings.HasPrefix(name, "go_") {
 				continue // they depend on the machine and on the version of Go

@@ -82,7 +82,7 @@ func (n numbered) repeated(atStop, atCheckpoint int) {
 		if err != nil {
 			n.t.Fatal(err)
 		}
-		for _, word := range strings.Fields(string(text)) {
+		for word := range strings.FieldsSeq(string(text)) {
 			number, err := strconv.Atoi(word)
 			if err != nil {
 				n.t.Fatal(err)

@@ -40,7 +40,7 @@ sink { Console { log.print.delay.ms = 10 } }`)
 		t.Fatalf("%v\n%s", err, screen.String())
 	}
 	rows, last := map[string]int{}, ""
-	for _, line := range strings.Split(steering.ReplaceAllString(screen.String(), ""), "\n") {
+	for line := range strings.SplitSeq(steering.ReplaceAllString(screen.String(), ""), "\n") {
 		if _, row, ok := strings.Cut(line, "rowIndex="); ok {
 			if strings.Contains(line, "FakeSource source") {
 				t.Errorf("a row and a bar share a line: %q", line)

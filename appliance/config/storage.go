@@ -124,8 +124,7 @@ func (r *storageReader) posOf(kind, key string) conf.Pos {
 
 func (r *storageReader) fail(kind string, err error) {
 	p := conf.Diagnostic{Code: codeStorage, Pos: r.pos, Message: fmt.Sprintf("%s: %v", r.where, err)}
-	var wrong *storage.KeyError
-	if errors.As(err, &wrong) {
+	if wrong, ok := errors.AsType[*storage.KeyError](err); ok {
 		p.Pos = r.posOf(kind, wrong.Key)
 	}
 	r.problems.Add(p)

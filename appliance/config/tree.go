@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -110,8 +111,8 @@ func brokenLine(lines [][]byte) int {
 	if len(lines) > maxLines || len(text) > maxBytes {
 		return 0
 	}
-	for n := len(lines) - 1; n >= 0; n-- {
-		text = text[:len(text)-len(lines[n])]
+	for n, line := range slices.Backward(lines) {
+		text = text[:len(text)-len(line)]
 		if isYAML(text) {
 			return n + 1
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"net/netip"
 	"strings"
@@ -171,7 +172,7 @@ func TestStorageIsNormalised(t *testing.T) {
 	} {
 		var ps conf.Diagnostics
 		in := storageInput{where: "checkpoint storage", kind: "hdfs", namespace: "/seatunnel/checkpoint/", local: "/state/checkpoint", base: "/state"}
-		for _, kv := range strings.Fields(c.keys) {
+		for kv := range strings.FieldsSeq(c.keys) {
 			k, v, _ := strings.Cut(kv, "=")
 			if k == "localfile" {
 				in.kind = k
@@ -246,9 +247,7 @@ func TestTLSNeedsItsParts(t *testing.T) {
 		"cert: c, key: k, ca: a, client: all": "",
 	} {
 		m := map[string]string{"config/seatunnel.yaml": "seatunnel: {seikan: {tls: {" + tls + "}}}"}
-		for k, v := range pem {
-			m[k] = v
-		}
+		maps.Copy(m, pem)
 		_, ps := Load(Options{SeaTunnelFile: "config/seatunnel.yaml", Env: environment(), ReadFile: files(m)})
 		if err := ps.Err(); (err == nil) != (want == "") || (err != nil && !strings.Contains(err.Error(), want)) {
 			t.Errorf("%s: got %v, want %q", tls, ps, want)

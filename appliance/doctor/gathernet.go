@@ -206,8 +206,7 @@ func portFacts(ctx context.Context, c *config.Config) []Port {
 
 // distrusted returns why a certificate was not accepted, or "" if err has another cause.
 func distrusted(err error) string {
-	var e *tls.CertificateVerificationError
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
 		return e.Err.Error()
 	}
 	return ""

@@ -115,8 +115,7 @@ func (r *Reporter) post(ctx context.Context, events []state.Event) error {
 		q.Header.Set(name, value)
 	}
 	answer, err := r.http.Do(q)
-	var plain *url.Error
-	if errors.As(err, &plain) { // its message has the full URL
+	if plain, ok := errors.AsType[*url.Error](err); ok { // its message has the full URL
 		err = plain.Err
 	}
 	if err != nil {

@@ -1,5 +1,7 @@
 package mux
 
+import "slices"
+
 import "fmt"
 
 // Kind is a protocol that shares the port. Those below 0x10 are streams between nodes: their value is the
@@ -82,10 +84,8 @@ func protocolOf(first []byte) protocol {
 	case "HZC":
 		return javaMember
 	}
-	for _, b := range first[:prefix] {
-		if b == '2' {
-			return unknown
-		}
+	if slices.Contains(first[:prefix], '2') {
+		return unknown
 	}
 	return web
 }

@@ -51,8 +51,7 @@ func (s *Server) removeUser(ctx context.Context, by state.Actor, q api.UserReque
 
 // wrongRequest marks errors that tell the caller what to change.
 func wrongRequest(err error) error {
-	var invalid *auth.Invalid
-	if errors.As(err, &invalid) {
+	if _, ok := errors.AsType[*auth.Invalid](err); ok {
 		return fmt.Errorf("%w: %w", api.ErrRequest, err)
 	}
 	return err

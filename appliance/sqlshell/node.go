@@ -47,8 +47,7 @@ func (n *Node) Query(ctx context.Context, sql string, maxRows int) (Rows, error)
 		return nil, fmt.Errorf("encode the query: %w", err)
 	}
 	answer, err := n.ask(ctx, http.MethodPost, "/sql", body)
-	var p *problem
-	if errors.As(err, &p) {
+	if p, ok := errors.AsType[*problem](err); ok {
 		return nil, &query.Error{Code: query.Code(p.Code), Message: p.Detail, Offset: offset(sql, p.Line, p.Column)}
 	}
 	if err != nil {
@@ -116,8 +115,7 @@ func (n *Node) ask(ctx context.Context, method, path string, body []byte) (*http
 
 // explain says what to do if a node cannot be reached.
 func (n *Node) explain(err error) error {
-	var wrapped *url.Error
-	if errors.As(err, &wrapped) {
+	if wrapped, ok := errors.AsType[*url.Error](err); ok {
 		err = wrapped.Err
 	}
 	var unknown x509.UnknownAuthorityError

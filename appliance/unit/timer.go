@@ -42,7 +42,7 @@ func OwnTimers(ctx context.Context) (*Timers, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNoTimers, err)
 	}
-	for _, dir := range strings.Fields(paths) { // the first one for units that users write
+	for dir := range strings.FieldsSeq(paths) { // the first one for units that users write
 		if base := filepath.Base(dir); base == "system" || base == "user" {
 			t.dir = dir
 			return t, nil

@@ -159,8 +159,7 @@ func (s *Store) dropConn() {
 
 // code is the primary result code of an SQLite error, 0 for other errors.
 func code(err error) int {
-	var e *sqlite.Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*sqlite.Error](err); ok {
 		return e.Code() & 0xff
 	}
 	return 0

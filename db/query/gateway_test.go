@@ -75,8 +75,7 @@ func read(g *query.Gateway, q query.Query) (columns []query.Column, out [][]any,
 }
 
 func code(err error) query.Code {
-	var e *query.Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*query.Error](err); ok {
 		return e.Code
 	}
 	return ""

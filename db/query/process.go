@@ -97,11 +97,10 @@ func startWithin() *process {
 
 // exitReason says why a worker has ended.
 func exitReason(err error, said string) error {
-	var exit *exec.ExitError
 	if strings.Contains(said, "out of memory") || strings.Contains(said, "cannot allocate memory") {
 		return errMemory
 	}
-	if errors.As(err, &exit) {
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		if s, ok := exit.Sys().(syscall.WaitStatus); ok && s.Signal() == syscall.SIGKILL {
 			return &Error{Code: Killed, Message: "The process that ran the query was killed, perhaps because the machine has too little memory. Read fewer rows, or try again.", Offset: -1}
 		}

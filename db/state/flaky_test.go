@@ -186,8 +186,7 @@ func story(ctx context.Context, flaky *dbtest.Flaky, store db.Store, seed uint64
 func again(do func() (Job, error)) (Job, error) {
 	for {
 		job, err := do()
-		var failed *queryError
-		if !errors.As(err, &failed) {
+		if _, ok := errors.AsType[*queryError](err); !ok {
 			return job, err
 		}
 	}

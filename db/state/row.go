@@ -17,8 +17,7 @@ import (
 type queryError struct{ err error }
 
 func (e *queryError) Error() string {
-	var noLeader *db.Unavailable
-	if errors.As(e.err, &noLeader) { // it says all that users need to know
+	if _, ok := errors.AsType[*db.Unavailable](e.err); ok { // it says all that users need to know
 		return e.err.Error()
 	}
 	return "read state: " + e.err.Error()

@@ -1,5 +1,7 @@
 package state
 
+import "slices"
+
 // Status is the status of a job, as SeaTunnel spells it.
 type Status string
 
@@ -55,10 +57,8 @@ var forward = map[Status][]Status{
 // CanMove reports whether a job can change from one status to another. The same status is not a
 // change.
 func CanMove(from, to Status) bool {
-	for _, s := range forward[from] {
-		if s == to {
-			return true
-		}
+	if slices.Contains(forward[from], to) {
+		return true
 	}
 	if from.Ended() || from == to || !from.known() {
 		return false
@@ -67,12 +67,7 @@ func CanMove(from, to Status) bool {
 }
 
 func (s Status) known() bool {
-	for _, k := range Statuses {
-		if s == k {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(Statuses, s)
 }
 
 // Desired is the state that the user requested for a job.

@@ -133,7 +133,7 @@ func (w *Writer) mergeSteps(ctx context.Context, since, until int64) ([]string, 
 	out = append(out, "DELETE FROM main.checkpoint WHERE run IN (SELECT n FROM over) AND status = 'RUNNING'")
 	c := list("run", "n", "config", "graph")
 	var set []string
-	for _, name := range strings.Split(c, ", ") {
+	for name := range strings.SplitSeq(c, ", ") {
 		set = append(set, name+" = excluded."+name)
 	}
 	out = append(out, fmt.Sprintf(`INSERT INTO main.run(%s, config, graph) SELECT s.%s,

@@ -16,8 +16,6 @@ func (w *Writer) text(t *testing.T, query string) string {
 	return out
 }
 
-func number(n int64) *int64 { return &n }
-
 // someHistory has a run of two days ago, one that runs since then, and metrics of both days.
 func someHistory(now int64, finish int64) Batch {
 	const day = 24 * 3600_000
@@ -35,7 +33,7 @@ func someHistory(now int64, finish int64) Batch {
 		b.Pipelines[0].Status = "FINISHED"
 	}
 	for _, at := range []int64{now - 2*day, now - 60_000} {
-		b.Measures = append(b.Measures, Measures{Node: "n2", AtMS: at, Minute: true, Jobs: []Sample{{JobID: "2", Pipeline: 1, Vertex: 1, Table: "a", RowsOut: number(5)}}})
+		b.Measures = append(b.Measures, Measures{Node: "n2", AtMS: at, Minute: true, Jobs: []Sample{{JobID: "2", Pipeline: 1, Vertex: 1, Table: "a", RowsOut: new(int64(5))}}})
 		b.Checkpoints = append(b.Checkpoints, Checkpoint{JobID: "2", Pipeline: 1, ID: at, Status: "COMPLETED", TriggerMS: at})
 	}
 	return b

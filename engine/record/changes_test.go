@@ -20,7 +20,7 @@ func changes(t *testing.T, keyed bool, text string) *record.Batch {
 	}
 	values := array.NewRecordBuilder(memory.DefaultAllocator, schema.Arrow())
 	var kinds []record.RowKind
-	for _, row := range strings.Fields(text) {
+	for row := range strings.FieldsSeq(text) {
 		kind, err := record.ParseRowKind(row[:2])
 		if err != nil {
 			t.Fatal(err)

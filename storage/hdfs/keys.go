@@ -82,8 +82,7 @@ func Parse(given map[string]string, namespace string) (Config, *storage.Values) 
 	c.Replication = int(own.Size(keyReplication, 0, 512))
 	c.BlockSize = own.Size(keyBlockSize, 0, 1<<40)
 	for _, err := range own.Errors() {
-		var e *storage.KeyError
-		if errors.As(err, &e) {
+		if e, ok := errors.AsType[*storage.KeyError](err); ok {
 			v.Fail(e.Key, "%s", e.Problem)
 		}
 	}

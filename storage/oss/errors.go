@@ -29,8 +29,7 @@ func (e *apiError) Unwrap() error { return e.ServiceError }
 func (e *apiError) HTTPStatusCode() int { return e.StatusCode }
 
 func refusal(err error) *sdk.ServiceError {
-	var e *sdk.ServiceError
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*sdk.ServiceError](err); ok {
 		return e
 	}
 	return &sdk.ServiceError{}

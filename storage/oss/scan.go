@@ -20,9 +20,9 @@ func (s *Store) Fail(ctx context.Context, op, name string, err error) error {
 
 // Scan implements transfer.Scanner.
 func (s *Store) Scan(ctx context.Context, in transfer.Scan, do func([]transfer.Entry) (more bool, err error)) error {
-	request := &sdk.ListObjectsV2Request{Bucket: &s.c.Bucket, Prefix: sdk.Ptr(s.bucket.Root + in.Prefix), MaxKeys: 1000}
+	request := &sdk.ListObjectsV2Request{Bucket: &s.c.Bucket, Prefix: new(s.bucket.Root + in.Prefix), MaxKeys: 1000}
 	if in.Folders {
-		request.Delimiter = sdk.Ptr("/")
+		request.Delimiter = new("/")
 	}
 	if in.Probe {
 		request.MaxKeys = 1

@@ -51,9 +51,9 @@ func (s *Store) Create(ctx context.Context, name string, r io.Reader) (storage.I
 // Get implements storage.Store.
 func (s *Store) Get(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error) {
 	return s.bucket.Read(ctx, name, offset, length, func(ctx context.Context, offset, length int64, etag string) (transfer.Body, error) {
-		in := &sdk.GetObjectRequest{Bucket: &s.c.Bucket, Key: sdk.Ptr(s.bucket.Root + name)}
+		in := &sdk.GetObjectRequest{Bucket: &s.c.Bucket, Key: new(s.bucket.Root + name)}
 		if rng := transfer.Range(offset, length); rng != "" {
-			in.Range, in.RangeBehavior = &rng, sdk.Ptr("standard")
+			in.Range, in.RangeBehavior = &rng, new("standard")
 		}
 		if etag != "" {
 			in.IfMatch = &etag
@@ -85,7 +85,7 @@ func (s *Store) Stat(ctx context.Context, name string) (storage.Info, error) {
 	}
 	rctx, cancel := context.WithTimeout(ctx, transfer.RequestTimeout)
 	defer cancel()
-	out, err := send(rctx, s, s.client.HeadObject, &sdk.HeadObjectRequest{Bucket: &s.c.Bucket, Key: sdk.Ptr(s.bucket.Root + name)})
+	out, err := send(rctx, s, s.client.HeadObject, &sdk.HeadObjectRequest{Bucket: &s.c.Bucket, Key: new(s.bucket.Root + name)})
 	if err != nil {
 		return storage.Info{}, s.fail(ctx, "stat", name, err)
 	}
@@ -104,9 +104,9 @@ func (s *Store) List(ctx context.Context, prefix, after string, limit int) (stor
 	defer cancel()
 	var page storage.Page
 	for start, more := after, true; more; {
-		in := &sdk.ListObjectsV2Request{Bucket: &s.c.Bucket, Prefix: sdk.Ptr(s.bucket.Root + prefix), MaxKeys: int32(min(1000, limit-len(page.Objects)+1))}
+		in := &sdk.ListObjectsV2Request{Bucket: &s.c.Bucket, Prefix: new(s.bucket.Root + prefix), MaxKeys: int32(min(1000, limit-len(page.Objects)+1))}
 		if start != "" {
-			in.StartAfter = sdk.Ptr(s.bucket.Root + start)
+			in.StartAfter = new(s.bucket.Root + start)
 		}
 		out, err := s.listPage(rctx, in)
 		if err != nil {
@@ -141,7 +141,7 @@ func (s *Store) DeleteKeys(ctx context.Context, names []string) error {
 	rctx, cancel := context.WithTimeout(ctx, transfer.RequestTimeout)
 	defer cancel()
 	if len(names) == 1 {
-		_, err := send(rctx, s, s.client.DeleteObject, &sdk.DeleteObjectRequest{Bucket: &s.c.Bucket, Key: sdk.Ptr(s.bucket.Root + names[0])})
+		_, err := send(rctx, s, s.client.DeleteObject, &sdk.DeleteObjectRequest{Bucket: &s.c.Bucket, Key: new(s.bucket.Root + names[0])})
 		if codeOf(err) == "NoSuchKey" {
 			err = nil
 		}
@@ -155,7 +155,7 @@ func (s *Store) DeleteKeys(ctx context.Context, names []string) error {
 		for _, name := range batch {
 			if !seen[name] {
 				seen[name] = true
-				in.Objects = append(in.Objects, sdk.DeleteObject{Key: sdk.Ptr(s.bucket.Root + name)})
+				in.Objects = append(in.Objects, sdk.DeleteObject{Key: new(s.bucket.Root + name)})
 			}
 		}
 		if _, err := send(rctx, s, s.client.DeleteMultipleObjects, in); err != nil {

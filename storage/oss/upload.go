@@ -19,7 +19,7 @@ type uploader struct{ s *Store }
 // forbidOverwrite makes a write fail if the key is taken.
 func forbidOverwrite(t transfer.Target) *string {
 	if t.Create {
-		return sdk.Ptr("true")
+		return new("true")
 	}
 	return nil
 }
@@ -38,7 +38,7 @@ func headersOf(t transfer.Target) map[string]string {
 
 // PutObject implements transfer.Client.
 func (u uploader) PutObject(ctx context.Context, t transfer.Target, body []byte) error {
-	in := &sdk.PutObjectRequest{Bucket: &u.s.c.Bucket, Key: &t.Key, ContentLength: sdk.Ptr(int64(len(body))), ForbidOverwrite: forbidOverwrite(t)}
+	in := &sdk.PutObjectRequest{Bucket: &u.s.c.Bucket, Key: &t.Key, ContentLength: new(int64(len(body))), ForbidOverwrite: forbidOverwrite(t)}
 	if t.Create {
 		in.Metadata = writerMetadata(t)
 	}
@@ -67,7 +67,7 @@ func (u uploader) CreateUpload(ctx context.Context, t transfer.Target) (string, 
 func (u uploader) UploadPart(ctx context.Context, key, id string, n int, body []byte) (string, error) {
 	out, err := repeat(ctx, u.s, func() (*sdk.UploadPartResult, error) {
 		return u.s.client.UploadPart(ctx, &sdk.UploadPartRequest{Bucket: &u.s.c.Bucket, Key: &key, UploadId: &id, PartNumber: int32(n),
-			Body: bytes.NewReader(body), ContentLength: sdk.Ptr(int64(len(body)))})
+			Body: bytes.NewReader(body), ContentLength: new(int64(len(body)))})
 	})
 	if err != nil {
 		return "", err

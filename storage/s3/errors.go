@@ -38,8 +38,7 @@ func (e *apiError) Error() string {
 func (e *apiError) Unwrap() error { return e.err }
 
 func codeOf(err error) string {
-	var api smithy.APIError
-	if errors.As(err, &api) {
+	if api, ok := errors.AsType[smithy.APIError](err); ok {
 		return api.ErrorCode()
 	}
 	return ""
@@ -47,8 +46,7 @@ func codeOf(err error) string {
 
 // statusOf is the HTTP status of an error response, 0 for other errors.
 func statusOf(err error) int {
-	var resp *smithyhttp.ResponseError
-	if errors.As(err, &resp) {
+	if resp, ok := errors.AsType[*smithyhttp.ResponseError](err); ok {
 		return resp.HTTPStatusCode()
 	}
 	return 0
@@ -67,12 +65,10 @@ func (s *Store) fail(ctx context.Context, op, name string, err error) error {
 		return withoutCredentials(e, missing, retry.IsPermanent(err))
 	}
 	code, status := codeOf(err), statusOf(err)
-	var api smithy.APIError
-	if errors.As(err, &api) {
+	if api, ok := errors.AsType[smithy.APIError](err); ok {
 		e.Err = &apiError{code: code, message: api.ErrorMessage(), status: status, err: err}
 	}
-	var own *apiError
-	if errors.As(err, &own) {
+	if own, ok := errors.AsType[*apiError](err); ok {
 		code = own.code
 	}
 	writing := op == "put" || op == "create"

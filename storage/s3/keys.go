@@ -2,6 +2,7 @@
 package s3
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -97,9 +98,7 @@ func Parse(given map[string]string, prefix string) (Config, *storage.Values) {
 	bucket, ok := bucketName(name)
 	own := "fs.s3a.bucket." + bucket + "."
 	merged := map[string]string{}
-	for k, v := range given {
-		merged[k] = v
-	}
+	maps.Copy(merged, given)
 	for k, v := range given {
 		if rest, found := strings.CutPrefix(k, own); found && bucket != "" {
 			merged["fs.s3a."+rest] = v

@@ -5,6 +5,7 @@ package swift
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -144,9 +145,7 @@ func changeOf(s *Store) map[string]string {
 }
 
 func merge(a, b map[string]string) map[string]string {
-	for k, v := range b {
-		a[k] = v
-	}
+	maps.Copy(a, b)
 	return a
 }
 

@@ -50,8 +50,7 @@ func plain(err error) string {
 
 // statusOf is the HTTP status of an error response, 0 for other errors.
 func statusOf(err error) int {
-	var e *sdk.Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*sdk.Error](err); ok {
 		return e.StatusCode
 	}
 	return 0

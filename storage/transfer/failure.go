@@ -15,8 +15,7 @@ import (
 // Failure returns a storage.Error for an operation on the store at where. complete means that no
 // hint is needed, since err was wrapped before or ctx has ended.
 func Failure(ctx context.Context, op, where, name string, err error) (e *storage.Error, complete bool) {
-	var done *storage.Error
-	if errors.As(err, &done) {
+	if done, ok := errors.AsType[*storage.Error](err); ok {
 		return &storage.Error{Op: op, Path: done.Path, Hint: done.Hint, Err: done.Err}, true
 	}
 	e = &storage.Error{Op: op, Path: where, Err: Brief(err)}

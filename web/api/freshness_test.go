@@ -26,7 +26,7 @@ func TestFailedAndLateJobsLeadTheOverview(t *testing.T) {
 			{Name: "wrong", Health: condition.Health{Failing: true}},
 		},
 		runs: []listed{
-			run("caught up", JobFinished, ptr(int64(9))), run("old", JobFinished, ptr(int64(1))),
+			run("caught up", JobFinished, new(int64(9))), run("old", JobFinished, new(int64(1))),
 			run("slow", JobRunning, nil), run("wrong", JobRunning, nil), run("unsaved", JobRunning, nil),
 		},
 	})

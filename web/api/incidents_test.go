@@ -22,7 +22,7 @@ func failingJob(name string, why state.Cause) savedjob.Job {
 }
 
 func failedRun(id, name, text string, why state.Cause) listed {
-	return listed{Job: Job{JobID: id, JobName: name, State: JobFailed, FinishedMS: ptr(int64(200)), Error: text, Cause: why}}
+	return listed{Job: Job{JobID: id, JobName: name, State: JobFailed, FinishedMS: new(int64(200)), Error: text, Cause: why}}
 }
 
 func TestFailuresShareAnIssueByCauseAndNotByText(t *testing.T) {

@@ -207,12 +207,8 @@ func (a *API) endedSince(ctx context.Context, since time.Time) (changed bool, er
 // join makes the list of all jobs.
 func (i *index) join() {
 	i.byID = make(map[string]*entry, len(i.live)+len(i.ended)+len(i.older))
-	for id, e := range i.older {
-		i.byID[id] = e
-	}
-	for id, e := range i.ended {
-		i.byID[id] = e
-	}
+	maps.Copy(i.byID, i.older)
+	maps.Copy(i.byID, i.ended)
 	for id, e := range i.live {
 		i.byID[id] = e.entry
 	}

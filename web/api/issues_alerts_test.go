@@ -25,7 +25,7 @@ func (c trouble) issues(now time.Time) []Issue {
 	e := entry{job: Job{JobID: "1", JobName: "orders", State: JobRunning}}
 	if c.failed {
 		e.job.State = JobFailed
-		e.job.FinishedMS = ptr(now.UnixMilli())
+		e.job.FinishedMS = new(now.UnixMilli())
 	}
 	job := e.now(Running{Rates: map[string]master.JobRate{"1": c.rate}})
 	node := nodeOf(&NodeFact{Addr: "n1", Reachable: c.offline == 0}, nil)

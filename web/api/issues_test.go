@@ -8,15 +8,13 @@ import (
 	"seikan/db/state"
 )
 
-func ptr[T any](v T) *T { return &v }
-
 func TestIssues(t *testing.T) {
 	t.Parallel()
 	now := time.Hour.Milliseconds()
 	job := func(id, name string, s JobState, change func(*Job)) listed {
 		j := listed{Job: Job{JobID: id, JobName: name, State: s}}
 		if s != JobRunning && s != JobWaiting {
-			j.FinishedMS = ptr(now - 1000)
+			j.FinishedMS = new(now - 1000)
 		}
 		if change != nil {
 			change(&j.Job)
@@ -36,9 +34,9 @@ func TestIssues(t *testing.T) {
 		{"it ran after its removal", issueFacts{spare: 1, jobs: []listed{job("1", "a", JobFailed, nil)},
 			removed: map[string]time.Time{"a": {}}}, []IssueKind{IssueJobFailed}},
 		{"it runs again", issueFacts{spare: 1, jobs: []listed{job("2", "a", JobRunning, nil), job("1", "a", JobFailed, nil)}}, nil},
-		{"it failed long ago", issueFacts{spare: 1, jobs: []listed{job("1", "a", JobFailed, func(j *Job) { j.FinishedMS = ptr(now - 25*time.Hour.Milliseconds()) })}}, nil},
-		{"lag", issueFacts{spare: 1, jobs: []listed{job("1", "a", JobRunning, func(j *Job) { j.LagMS = ptr(int64(30_000)) })}}, []IssueKind{IssueHighLag}},
-		{"little lag", issueFacts{spare: 1, jobs: []listed{job("1", "a", JobRunning, func(j *Job) { j.LagMS = ptr(int64(29_000)) })}}, nil},
+		{"it failed long ago", issueFacts{spare: 1, jobs: []listed{job("1", "a", JobFailed, func(j *Job) { j.FinishedMS = new(now - 25*time.Hour.Milliseconds()) })}}, nil},
+		{"lag", issueFacts{spare: 1, jobs: []listed{job("1", "a", JobRunning, func(j *Job) { j.LagMS = new(int64(30_000)) })}}, []IssueKind{IssueHighLag}},
+		{"little lag", issueFacts{spare: 1, jobs: []listed{job("1", "a", JobRunning, func(j *Job) { j.LagMS = new(int64(29_000)) })}}, nil},
 		{"waiting", issueFacts{spare: 1, jobs: []listed{job("1", "a", JobWaiting, func(j *Job) { j.Waiting = "no slots" })}}, []IssueKind{IssueJobWaiting}},
 		{"waiting for a moment", issueFacts{spare: 1, jobs: []listed{job("1", "a", JobWaiting, func(j *Job) { j.Waiting, j.SubmittedMS = "no slots", now-5000 })}}, nil},
 		{"checkpoints", issueFacts{spare: 1, jobs: []listed{job("1", "a", JobRunning, nil)}, failing: map[string]int{"1": 3}}, []IssueKind{IssueCheckpointsFailing}},

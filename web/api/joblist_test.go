@@ -29,7 +29,7 @@ func TestPagesStayRightWhileJobsAreAdded(t *testing.T) {
 			if l.Next == "" {
 				break
 			}
-			p.after = ptr(order[len(order)-1])
+			p.after = new(order[len(order)-1])
 			if got := p.after.cursor(); got != l.Next {
 				t.Fatalf("%s: the cursor is %s, want %s", sort, l.Next, got)
 			}
@@ -49,7 +49,7 @@ func TestPagesStayRightWhileJobsAreAdded(t *testing.T) {
 func TestFilters(t *testing.T) {
 	t.Parallel()
 	all := []listed{
-		{Job: Job{JobID: "17", JobName: "Orders", JobMode: "BATCH", State: JobFailed, SourcePlugins: []string{"Jdbc"}, FinishedMS: ptr(int64(50))}, tables: []string{"Shop.Items"}},
+		{Job: Job{JobID: "17", JobName: "Orders", JobMode: "BATCH", State: JobFailed, SourcePlugins: []string{"Jdbc"}, FinishedMS: new(int64(50))}, tables: []string{"Shop.Items"}},
 		{Job: Job{JobID: "28", JobName: "clicks", JobMode: "STREAMING", State: JobRunning, SinkPlugins: []string{"LocalFile"}, SubmittedBy: "ana"}},
 	}
 	for i := range all {

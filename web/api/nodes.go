@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"maps"
 	"math"
 	"net"
 	"net/http"
@@ -110,9 +111,7 @@ func nodeOf(f *NodeFact, jobs map[string]*entry) Node {
 	}
 	n := Node{NodeID: f.ID, Addr: f.Addr, Host: host, Role: f.Role, State: "online", IsMaster: f.Master, Version: f.Version,
 		Tags: map[string]string{}, Slots: f.Slots, SlotsUsed: f.SlotsUsed, Tasks: []Task{}, restarting: f.Restarting, UnreachableServers: f.Unreachable}
-	for k, v := range f.Tags {
-		n.Tags[k] = v
-	}
+	maps.Copy(n.Tags, f.Tags)
 	switch {
 	case !f.Reachable:
 		n.State = "offline"

@@ -45,8 +45,7 @@ func (a *API) toSignInPage(c *Call, console, target string, err error) error {
 	if target != "" {
 		query.Set("to", target)
 	}
-	var refusal *auth.Refusal
-	if errors.As(err, &refusal) {
+	if refusal, ok := errors.AsType[*auth.Refusal](err); ok {
 		query.Set("refused", refusal.Code)
 	} else if err != nil {
 		a.log.Warn("single sign-on failed", "error", err)

@@ -25,8 +25,7 @@ const maxSQLBody = 1 << 20
 // everything as a form, so the content decides.
 func (c *Call) sqlBody(in *SQLQuery) error {
 	body, err := io.ReadAll(http.MaxBytesReader(c.Response(), c.Request().Body, maxSQLBody))
-	var large *http.MaxBytesError
-	if errors.As(err, &large) {
+	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		return &Problem{Status: http.StatusRequestEntityTooLarge, Detail: "A query and its parameters must not have more than 1 MiB."}
 	}
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 func TestOpenProblemsOutlastRunsAndPauses(t *testing.T) {
 	t.Parallel()
 	run := func(id, name string, s JobState) listed {
-		return listed{Job: Job{JobID: id, JobName: name, State: s, FinishedMS: ptr(int64(1))}}
+		return listed{Job: Job{JobID: id, JobName: name, State: s, FinishedMS: new(int64(1))}}
 	}
 	all := summarize(summaryFacts{
 		saved: []savedjob.Job{{Name: "clean"}, {Name: "paused", Paused: true}, {Name: "schema"},

@@ -89,7 +89,7 @@ func sendCompressed(w http.ResponseWriter, r *http.Request, files fs.FS, name st
 
 // accepts reports whether the client can decode an encoding.
 func accepts(r *http.Request, encoding string) bool {
-	for _, part := range strings.Split(r.Header.Get("Accept-Encoding"), ",") {
+	for part := range strings.SplitSeq(r.Header.Get("Accept-Encoding"), ",") {
 		name, weight, _ := strings.Cut(part, ";")
 		if strings.TrimSpace(name) == encoding {
 			weight = strings.ReplaceAll(weight, " ", "")

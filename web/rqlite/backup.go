@@ -19,8 +19,7 @@ func (s *Server) backup(c *Call) error {
 		return &Failure{http.StatusServiceUnavailable, noHistory.Message}
 	}
 	file, err := g.Copy(c.Context(), c.By)
-	var e *query.Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*query.Error](err); ok {
 		return &Failure{http.StatusServiceUnavailable, e.Message}
 	} else if err != nil {
 		return err

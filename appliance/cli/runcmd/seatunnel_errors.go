@@ -42,8 +42,7 @@ func configError(t *terminal.Terminal, log *slog.Logger, r Request, err error, f
 		return
 	}
 	reason, body := err.Error(), err.Error()
-	var ps conf.Diagnostics
-	if errors.As(err, &ps) {
+	if ps, ok := errors.AsType[conf.Diagnostics](err); ok {
 		ps = slices.Clone(ps)
 		slices.SortStableFunc(ps, func(a, b conf.Diagnostic) int {
 			return cmp.Or(cmp.Compare(a.Pos.File, b.Pos.File), cmp.Compare(a.Pos.Line, b.Pos.Line))

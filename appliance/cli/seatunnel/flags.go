@@ -2,6 +2,7 @@ package seatunnel
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"seikan/appliance/cli/connect"
@@ -138,10 +139,8 @@ func straightDashes(word string) string {
 
 func findCompat(word string) *Flag {
 	for i := range Flags {
-		for _, n := range Flags[i].Names {
-			if n == word {
-				return &Flags[i]
-			}
+		if slices.Contains(Flags[i].Names, word) {
+			return &Flags[i]
 		}
 	}
 	return nil

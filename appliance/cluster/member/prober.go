@@ -125,8 +125,7 @@ func (l *Prober) fill(ctx context.Context, text string, p *ProbedAddress, self A
 
 // brief returns the cause of a failed connection, without the address, which messages have already.
 func brief(err error) string {
-	var cause syscall.Errno
-	if errors.As(err, &cause) {
+	if cause, ok := errors.AsType[syscall.Errno](err); ok {
 		return cause.Error()
 	}
 	return err.Error()

@@ -172,12 +172,10 @@ func pause(ctx context.Context, d time.Duration) {
 
 // harmless reports whether a transaction failed because of another one, a column that is altered, or a server that a test restarts.
 func harmless(err error) bool {
-	var pg *pgconn.PgError
-	if errors.As(err, &pg) { // unique key, deadlock, lock, column; the last ones: the server ends or starts
+	if pg, ok := errors.AsType[*pgconn.PgError](err); ok { // unique key, deadlock, lock, column; the last ones: the server ends or starts
 		return slices.Contains([]string{"23505", "40P01", "55P03", "42703", "57P01", "57P02", "57P03"}, pg.Code)
 	}
-	var my *mysql.MySQLError
-	if errors.As(err, &my) {
+	if my, ok := errors.AsType[*mysql.MySQLError](err); ok {
 		return slices.Contains([]uint16{1062, 1213, 1205, 1054, 1053}, my.Number)
 	}
 	return true // the connection

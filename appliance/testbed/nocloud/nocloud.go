@@ -13,7 +13,7 @@ var variables string
 
 // Apply changes the environment of this process. A variable without a value is removed.
 func Apply() error {
-	for _, variable := range strings.Fields(variables) {
+	for variable := range strings.FieldsSeq(variables) {
 		name, value, _ := strings.Cut(variable, "=")
 		err := os.Unsetenv(name)
 		if value != "" {

@@ -73,7 +73,7 @@ func compare(t *testing.T, env, source string, columns []column) {
 	}
 	for _, c := range columns {
 		skipped := false
-		for _, constant := range strings.Split(c.constants, "|") {
+		for constant := range strings.SplitSeq(c.constants, "|") {
 			if skipped && !seeds.Soak() {
 				break
 			}

@@ -137,7 +137,7 @@ func newJob(t *testing.T, source, target string) *job {
 // file writes the job file.
 func (j *job) file() string {
 	var names []string
-	for _, table := range strings.Fields(j.tables) {
+	for table := range strings.FieldsSeq(j.tables) {
 		names = append(names, fmt.Sprintf("%q", j.table(table)))
 	}
 	text := fmt.Sprintf("env { job.name = resync, job.mode = STREAMING, checkpoint.interval = 500\n%s }\nsource { %s, %s, table-names = [%s]\n%s } }\ntransform { %s }\nsink { %s }\n",

@@ -285,7 +285,7 @@ func TestEveryKindOfRemedyIsFollowed(t *testing.T) {
 	}
 	declaration := regexp.MustCompile(`\bVerb(?: += |\()"(\w+)"`)
 	declared := 0
-	for _, path := range strings.Fields(string(paths)) {
+	for path := range strings.FieldsSeq(string(paths)) {
 		text, err := os.ReadFile(filepath.Join(search.Dir, path))
 		if err != nil {
 			t.Fatal(err)

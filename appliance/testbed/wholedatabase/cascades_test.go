@@ -78,7 +78,7 @@ func TestUnloggedCascadesReachTheTarget(t *testing.T) {
 				source.run("DELETE FROM owners WHERE id = 1")
 				target.arrives("SELECT id FROM pets", "2")
 			})
-			for _, line := range strings.Split(out, "\n") {
+			for line := range strings.SplitSeq(out, "\n") {
 				if strings.Contains(line, "its log does not") && !strings.Contains(line, "pets") {
 					t.Errorf("a cascade that is applied is reported: %s", line)
 				}

@@ -126,9 +126,9 @@ func fill(v reflect.Value, within []reflect.Type) {
 	within = append(within, v.Type())
 	switch v.Kind() {
 	case reflect.Struct:
-		for i := range v.NumField() {
-			if v.Field(i).CanSet() {
-				fill(v.Field(i), within)
+		for _, field := range v.Fields() {
+			if field.CanSet() {
+				fill(field, within)
 			}
 		}
 	case reflect.Pointer:

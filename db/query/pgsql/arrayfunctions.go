@@ -162,7 +162,7 @@ var arrayFunctions = map[string]scalar{
 	"array_split": {2, 2, func(a []driver.Value) (driver.Value, error) {
 		var out []*string
 		if textOf(a[0]) != "" {
-			for _, part := range strings.Split(textOf(a[0]), textOf(a[1])) {
+			for part := range strings.SplitSeq(textOf(a[0]), textOf(a[1])) {
 				out = append(out, &part)
 			}
 		}

@@ -35,7 +35,7 @@ func compare(t *testing.T, file string) {
 	}
 	g := history(t)
 	var now []string
-	for _, block := range strings.Split(strings.TrimSpace(string(stored)), "\n\n") {
+	for block := range strings.SplitSeq(strings.TrimSpace(string(stored)), "\n\n") {
 		lines := strings.Split(block, "\n")
 		if len(lines) < 2 {
 			t.Fatalf("%s: no query", block)

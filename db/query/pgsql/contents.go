@@ -64,7 +64,7 @@ func (w *writer) catalogTable(name string) {
 			w.put(" UNION ALL ")
 		}
 		values := map[string]string{}
-		for _, v := range strings.Split(set, ";") {
+		for v := range strings.SplitSeq(set, ";") {
 			col, value, _ := strings.Cut(v, "=")
 			values[col] = value
 		}

@@ -1,5 +1,7 @@
 package pgsql
 
+import "maps"
+
 // nowText is the current time as the history has times.
 const nowText = "strftime('%Y-%m-%d %H:%M:%f', 'now')"
 
@@ -84,9 +86,7 @@ var functions = merge(
 func merge(from ...map[string]function) map[string]function {
 	out := map[string]function{}
 	for _, m := range from {
-		for name, f := range m {
-			out[name] = f
-		}
+		maps.Copy(out, m)
 	}
 	return out
 }

@@ -12,7 +12,7 @@ import (
 func TestSQLiteKeepsItsMeaning(t *testing.T) {
 	t.Parallel()
 	g := history(t)
-	for _, sql := range strings.Split(strings.TrimSpace(`
+	for sql := range strings.SplitSeq(strings.TrimSpace(`
 SELECT strftime('%H:%M', submitted_at), unixepoch(submitted_at), datetime(submitted_at, '+1 day'), julianday(submitted_at) > 1 FROM job_runs
 SELECT date('now', 'start of month') <= date('now'), time('12:00'), printf('%05.1f|%s', 3.14159, 'x'), hex('a'), typeof(1.0), quote('it''s')
 SELECT run_id FROM job_runs WHERE submitted_at >= '2026-01-01' AND submitted_at < '2026-01-02' AND submitted_at LIKE '2026-01%'

@@ -165,7 +165,7 @@ func parseInterval(s string) (out span, ok bool) {
 func parseClock(s string) (seconds float64, ok bool) {
 	s, negative := strings.CutPrefix(s, "-")
 	unit := 3600.0
-	for _, part := range strings.Split(s, ":") {
+	for part := range strings.SplitSeq(s, ":") {
 		n, err := strconv.ParseFloat(part, 64)
 		if err != nil || n < 0 || unit < 1 {
 			return 0, false

@@ -1,5 +1,7 @@
 package pgsql
 
+import "slices"
+
 import "strconv"
 
 // byMillis reports whether a comparison can use the column in milliseconds that belongs to a time: it has an index.
@@ -29,10 +31,8 @@ func varies(n *node) bool {
 	if n.kind == queryNode || (n.kind == name && constants[n.op].sql == "") {
 		return true
 	}
-	for _, k := range n.kids {
-		if varies(k) {
-			return true
-		}
+	if slices.ContainsFunc(n.kids, varies) {
+		return true
 	}
 	return n.over != nil
 }

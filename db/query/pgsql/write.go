@@ -3,6 +3,7 @@ package pgsql
 import (
 	"encoding/hex"
 	"encoding/json"
+	"maps"
 	"sort"
 	"strconv"
 	"strings"
@@ -184,9 +185,7 @@ func identifier(s string) string { return `"` + strings.ReplaceAll(s, `"`, `""`)
 // settings are the connection's settings as JSON.
 func (s Session) settings() string {
 	all := map[string]string{"server_version": Version, "server_version_num": "150000", "search_path": `"$user", public`, "timezone": "UTC", "default_table_access_method": "heap", "jit": "off", "max_index_keys": "32", "max_identifier_length": "63", "lc_collate": "C.UTF-8"}
-	for name, value := range s.Settings {
-		all[name] = value
-	}
+	maps.Copy(all, s.Settings)
 	out, err := json.Marshal(all)
 	if err != nil {
 		panic("pgsql: " + err.Error()) // strings can always be written

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -299,12 +300,7 @@ func TestRangesAndTemplates(t *testing.T) {
 
 func in(values ...string) func(string) bool {
 	return func(s string) bool {
-		for _, v := range values {
-			if s == v {
-				return true
-			}
-		}
-		return false
+		return slices.Contains(values, s)
 	}
 }
 

@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -125,9 +126,7 @@ const (
 func propertyTable(groups ...map[string]property) map[string]property {
 	all := map[string]property{}
 	for _, g := range groups {
-		for name, p := range g {
-			all[name] = p
-		}
+		maps.Copy(all, g)
 	}
 	return all
 }

@@ -145,8 +145,7 @@ func (c *connection) explain(a action, err error) (text *advice.Message, lasting
 		return advice.New("the broker closes the connection at once; " +
 			"it may require authentication or TLS on this port (security.protocol = SASL_PLAINTEXT, SASL_SSL or SSL in kafka.config)"), true
 	}
-	var code *kerr.Error
-	if errors.As(err, &code) {
+	if code, ok := errors.AsType[*kerr.Error](err); ok {
 		return c.explainCode(a, code)
 	}
 	var u *unreachable

@@ -95,7 +95,7 @@ func (r *reader) currentTopicIDs(ctx context.Context, read []readOffset) (map[st
 	for _, at := range read {
 		if _, requested := ids[at.Topic]; !requested {
 			ids[at.Topic] = ""
-			request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: kmsg.StringPtr(at.Topic)})
+			request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: new(at.Topic)})
 		}
 	}
 	answer, err := request.RequestWith(ctx, r.client)

@@ -36,7 +36,7 @@ func TestEachIAMLoginIsSignedWithCurrentCredentials(t *testing.T) {
 			t.Fatalf("%s: %v", message, err)
 		}
 		query := url.Values{"Action": {fields["action"]}}
-		for _, name := range strings.Fields("Algorithm Credential Date Expires SignedHeaders Security-Token Signature") {
+		for name := range strings.FieldsSeq("Algorithm Credential Date Expires SignedHeaders Security-Token Signature") {
 			query.Set("X-Amz-"+name, fields["x-amz-"+strings.ToLower(name)])
 		}
 		if owner := account.Presigner("broker.test", query, "kafka-cluster"); owner != "reader by instance" {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -58,9 +59,7 @@ func (e *encoding) encode(ctx context.Context, b *record.Batch) (outgoing, error
 		if rejected == nil {
 			rejected = bad
 		}
-		for row, err := range bad {
-			rejected[row] = err
-		}
+		maps.Copy(rejected, bad)
 	}
 	e.reportKinds(b)
 	e.reportLosses(b)

@@ -5,6 +5,7 @@ package sftpfile
 import (
 	"encoding/pem"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -22,9 +23,7 @@ import (
 func server(e map[string]string, more map[string]string) string {
 	at, number, _ := strings.Cut(e["SFTP_ADDR"], ":")
 	values := map[string]string{host: at, port: number, user: e["SFTP_USER"], password: e["SFTP_PASSWORD"]}
-	for key, value := range more {
-		values[key] = value
-	}
+	maps.Copy(values, more)
 	var b strings.Builder
 	for key, value := range values {
 		if value != "" {
@@ -107,9 +106,7 @@ func TestConnection(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			options := map[string]string{"path": dir}
-			for k, v := range c.options {
-				options[k] = v
-			}
+			maps.Copy(options, c.options)
 			got, err := plugintest.Connect(t, "source", connector.Name, server(e, options), "", pathguard.Of(secret))
 			if c.problem != "" {
 				if err == nil || !strings.Contains(err.Error(), c.problem) {

@@ -239,8 +239,7 @@ func (e fieldError) Parts() *advice.Message {
 }
 
 func inField(name string, err error) error {
-	var inner fieldError
-	if errors.As(err, &inner) {
+	if inner, ok := errors.AsType[fieldError](err); ok {
 		return fieldError{name + "." + inner.path, inner.error}
 	}
 	return fieldError{name, err}

@@ -18,10 +18,8 @@ func (n *node) within(outer []*node) arrow.DataType {
 	if n == nil {
 		return arrow.BinaryTypes.String
 	}
-	for _, o := range outer {
-		if o == n {
-			return arrow.BinaryTypes.String
-		}
+	if slices.Contains(outer, n) {
+		return arrow.BinaryTypes.String
 	}
 	switch n.kind {
 	case nullKind:

@@ -3,6 +3,7 @@ package changelog
 import (
 	"bytes"
 	"math/big"
+	"slices"
 	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
@@ -104,8 +105,8 @@ func appendBits(dst, s []byte) ([]byte, error) {
 		return dst, err
 	}
 	n := new(big.Int)
-	for i := len(b) - 1; i >= 0; i-- {
-		n.Lsh(n, 8).Or(n, big.NewInt(int64(b[i])))
+	for _, v := range slices.Backward(b) {
+		n.Lsh(n, 8).Or(n, big.NewInt(int64(v)))
 	}
 	return n.Append(dst, 10), nil
 }

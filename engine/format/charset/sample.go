@@ -2,6 +2,7 @@ package charset
 
 import (
 	"iter"
+	"slices"
 	"unicode/utf8"
 )
 
@@ -53,7 +54,7 @@ func (s *Sample) Empty() bool { return len(s.words) == 0 }
 
 // WholeWords returns the length of a text without its last word, which may continue.
 func WholeWords(text []byte) int {
-	for i := len(text) - 1; i >= 0; i-- {
+	for i := range slices.Backward(text) {
 		if !inWord(text, i) {
 			return i + 1
 		}

@@ -26,7 +26,7 @@ func folder(t *testing.T, p Projection, columns ...string) (*Reading, []plugin.F
 	for i, text := range columns {
 		name := fmt.Sprintf("f%d", i)
 		var content fileOf
-		for _, c := range strings.Split(text, "; ") {
+		for c := range strings.SplitSeq(text, "; ") {
 			field, typ, _ := strings.Cut(c, " ")
 			if typ == "duration" { // has no equivalent
 				content = append(content, arrow.Field{Name: field, Type: arrow.FixedWidthTypes.Duration_s})

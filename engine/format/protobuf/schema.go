@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"strings"
 
 	"github.com/bufbuild/protocompile"
@@ -17,9 +18,7 @@ const mainFile = "protobuf_schema"
 // compile reads the text of a .proto file. It may import others, by name, and Google's own types.
 func compile(ctx context.Context, text string, others map[string]string) (protoreflect.FileDescriptor, error) {
 	files := map[string]string{mainFile: text}
-	for name, other := range others {
-		files[name] = other
-	}
+	maps.Copy(files, others)
 	known := protocompile.SourceResolver{Accessor: protocompile.SourceAccessorFromMap(files)}
 	resolver := protocompile.ResolverFunc(func(path string) (protocompile.SearchResult, error) {
 		found, err := known.FindFileByPath(path)

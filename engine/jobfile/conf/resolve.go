@@ -78,8 +78,7 @@ func (r *resolver) exhausted(pos Pos) bool {
 // stack evaluates the values assigned to a key, first to last. nil means undefined.
 func (r *resolver) stack(stack []*rawNode) *Node {
 	var v *Node
-	for i := len(stack) - 1; i >= 0; i-- {
-		n := stack[i]
+	for i, n := range slices.Backward(stack) {
 		if n.more {
 			return r.overlay(r.append(stack[:i], n), v)
 		}

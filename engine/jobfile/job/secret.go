@@ -85,8 +85,7 @@ func (w *filler) fromFile(path string) (value, problem string) {
 	}
 	text, err := w.opts.ReadFile(path)
 	if err != nil {
-		var failed *fs.PathError
-		if errors.As(err, &failed) {
+		if failed, ok := errors.AsType[*fs.PathError](err); ok {
 			err = failed.Err
 		}
 		return "", fmt.Sprintf("the file %s cannot be read: %v", path, err)

@@ -13,9 +13,9 @@ func IsRequired(rules []Rule, key string) bool {
 // Wrap breaks a description into indented lines of at most width characters. Existing line breaks are kept.
 func Wrap(text, indent string, width int) string {
 	var out []string
-	for _, paragraph := range strings.Split(text, "\n") {
+	for paragraph := range strings.SplitSeq(text, "\n") {
 		line := indent
-		for _, word := range strings.Fields(paragraph) {
+		for word := range strings.FieldsSeq(paragraph) {
 			if line != indent && len(line)+1+len(word) > width {
 				out = append(out, line)
 				line = indent

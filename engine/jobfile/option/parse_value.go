@@ -134,7 +134,7 @@ func (p *parser) list(g *given, o *Option, v *conf.Node, owner string) {
 				return
 			}
 		} else {
-			for _, part := range strings.Split(v.Text, ",") {
+			for part := range strings.SplitSeq(v.Text, ",") {
 				g.list = append(g.list, strings.TrimSpace(part))
 			}
 			if len(g.list) > 1 {

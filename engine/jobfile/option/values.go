@@ -2,6 +2,7 @@ package option
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -91,14 +92,12 @@ func (v *Values) get(key string, types ...Type) (*given, any) {
 	if o == nil {
 		panic(fmt.Sprintf("%s has no option %q", v.owner, key))
 	}
-	for _, t := range types {
-		if o.Type == t {
-			g := v.given[o.Key]
-			if g != nil {
-				g.read.Store(true)
-			}
-			return g, o.Default
+	if slices.Contains(types, o.Type) {
+		g := v.given[o.Key]
+		if g != nil {
+			g.read.Store(true)
 		}
+		return g, o.Default
 	}
 	panic(fmt.Sprintf("option %q of %s is a %s", key, v.owner, o.Type))
 }

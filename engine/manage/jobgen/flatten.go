@@ -136,7 +136,7 @@ func quoted(name string) string {
 // keywords are names that people give to columns and that mean something else in SQL.
 var keywords = func() map[string]bool {
 	out := map[string]bool{}
-	for _, word := range strings.Fields(`all and any array as between by case cast create cross current_date current_time current_timestamp
+	for word := range strings.FieldsSeq(`all and any array as between by case cast create cross current_date current_time current_timestamp
 		date day default delete desc distinct else end exists false for foreign from full group having hour if in index inner insert interval
 		into is join key lateral left like limit map minute month natural not null offset on or order outer primary right row rows second
 		select set table then time timestamp to true union unique unknown update user using value values view when where with year`) {

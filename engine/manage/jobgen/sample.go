@@ -108,8 +108,7 @@ func SampleProblem(err error) *ChoiceProblem {
 
 // reasonOf returns message, or for an error in a filter its reason alone: the user has not written the query around the filter.
 func reasonOf(err error, message string) string {
-	var inQuery *syntax.Error
-	if errors.As(err, &inQuery) {
+	if inQuery, ok := errors.AsType[*syntax.Error](err); ok {
 		return inQuery.Message
 	}
 	return message

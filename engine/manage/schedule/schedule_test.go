@@ -42,7 +42,7 @@ func TestNextStart(t *testing.T) {
 		"every second hour, with a repeated one": {"0 */2 * * *", "Europe/Berlin", "2027-10-31T00:00:00+02:00", "2027-10-31T02:00:00+02:00 2027-10-31T04:00:00+01:00"},
 	} {
 		times, last := parsed(t, c.times, c.zone), at(t, c.last)
-		for _, want := range strings.Fields(c.want) {
+		for want := range strings.FieldsSeq(c.want) {
 			next := times.Next(last)
 			if !next.Equal(at(t, want)) {
 				t.Errorf("%s: after %s comes %s, not %s", name, last, next, want)

@@ -31,7 +31,7 @@ func All() []Entry {
 		out = append(out, entry(s.Kind, s.Name))
 	}
 	addUnsupported := func(kind, names string) {
-		for _, name := range strings.Fields(names) {
+		for name := range strings.FieldsSeq(names) {
 			if nativeSpec(kind, name) == nil {
 				out = append(out, entry(kind, name))
 			}

@@ -50,7 +50,7 @@ const transforms = `DynamicCompile`
 // find returns the category and the name, as SeaTunnel writes it, of a plugin that SeaTunnel has.
 func find(kind, name string) (Category, string) {
 	has := func(names string) string {
-		for _, n := range strings.Fields(names) {
+		for n := range strings.FieldsSeq(names) {
 			if strings.EqualFold(n, name) {
 				return n
 			}

@@ -296,8 +296,7 @@ func (w Switcher) Stage(ctx context.Context, task plugin.Task, hasRows bool) (bo
 		return false, w.announceUnlessNoted(ctx, task, obstacle)
 	}
 	err = g.create(ctx, task, name, w.Recreates())
-	var refused Refused
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[Refused](err); ok {
 		if undroppable != nil {
 			return false, cannotRecreate(undroppable, plugin.Obstacle(refused))
 		}

@@ -60,8 +60,7 @@ func TestListsAndTheirErrors(t *testing.T) {
 	} {
 		syntax := Syntax{Key: "table_list", EmptyLabel: c.emptyLabel, Duplicate: DuplicateAt("table", "rename it")}
 		got, err := claimAll(syntax, parseBlock(t, c.block))
-		var problem conf.Diagnostic
-		if errors.As(err, &problem) {
+		if problem, ok := errors.AsType[conf.Diagnostic](err); ok {
 			_, message, _ := strings.Cut(problem.Message, ": ")
 			got = fmt.Sprintf("line %d, %s: %s (%s)", problem.Pos.Line, problem.Option, message, problem.Label)
 		}

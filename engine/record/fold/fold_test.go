@@ -41,7 +41,7 @@ func batchOf(words string) *record.Batch {
 	}
 	b := &record.Batch{}
 	keys := array.NewStringBuilder(memory.DefaultAllocator)
-	for _, word := range strings.Fields(words) {
+	for word := range strings.FieldsSeq(words) {
 		var note record.RowNote
 		if word[0] == '~' {
 			note.Unchanged = []int{1}

@@ -72,7 +72,7 @@ func TestTypeOfColumn(t *testing.T) {
 	} {
 		var column Column
 		if c.values != "" {
-			for _, v := range strings.Split(c.values, "|") {
+			for v := range strings.SplitSeq(c.values, "|") {
 				column.Add([]byte(v), textvalue.Untyped)
 			}
 		}

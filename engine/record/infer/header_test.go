@@ -26,7 +26,7 @@ func TestFindHeader(t *testing.T) {
 		"nothing":          {"", "", -1, 0},
 	} {
 		var rows [][]string
-		for _, row := range strings.Split(c.rows, "/") {
+		for row := range strings.SplitSeq(c.rows, "/") {
 			rows = append(rows, strings.Split(row, ","))
 		}
 		h := FindHeader(rows, Given{Skip: -1})

@@ -10,7 +10,7 @@ import (
 // table has integer columns; ! marks NOT NULL.
 func table(columns, key, unique string) *record.Schema {
 	s := &record.Schema{PrimaryKey: &record.PrimaryKey{Columns: strings.Fields(key)}}
-	for _, c := range strings.Fields(columns) {
+	for c := range strings.FieldsSeq(columns) {
 		s.Columns = append(s.Columns, record.Column{Name: strings.TrimSuffix(c, "!"), Type: record.Of(record.Int), NotNull: strings.HasSuffix(c, "!")})
 	}
 	if unique != "" {

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"math"
 	"math/bits"
+	"slices"
 	"strconv"
 	"unsafe"
 )
@@ -98,12 +99,7 @@ func mantissa(s []byte) (m uint64, exponent int, neg, ok bool) {
 
 // hasUnderscore reports digit separators, which Go accepts in hexadecimal numbers.
 func hasUnderscore(s []byte) bool {
-	for _, c := range s {
-		if c == '_' {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(s, '_')
 }
 
 // textOf returns s as a string without copying. The result must not be kept.

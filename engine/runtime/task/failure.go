@@ -106,8 +106,7 @@ func Describe(err error) *state.Failure {
 	out := &state.Failure{RootCause: fault.Truncate(secret.Conceal(rootCause(err)), longestCause), Permanent: retry.IsPermanent(err)}
 	out.Full = retry.IsFull(err)
 	out.RefusedBy = retry.RefusingServer(err)
-	var vertex *vertexError
-	if errors.As(err, &vertex) {
+	if vertex, ok := errors.AsType[*vertexError](err); ok {
 		out.Vertex = vertex.vertex
 		out.Plugin = vertex.plugin
 		out.Line = vertex.line
@@ -125,8 +124,7 @@ func Describe(err error) *state.Failure {
 	if errors.As(err, &sql) && sql.SQLState() != "" {
 		out.Code = "SQLSTATE " + sql.SQLState()
 	}
-	var bug *fault.Panic
-	if errors.As(err, &bug) {
+	if bug, ok := errors.AsType[*fault.Panic](err); ok {
 		out.Stack = CutStack(bug.Stack)
 	}
 	out.Parts = advice.Pack(err)
@@ -139,9 +137,8 @@ func CutStack(stack string) string { return fault.Truncate(stack, longestStack) 
 
 // diagnostic returns the first problem of the job file in an error.
 func diagnostic(err error) (conf.Diagnostic, bool) {
-	var many conf.Diagnostics
 	var one conf.Diagnostic
-	if errors.As(err, &many) {
+	if many, ok := errors.AsType[conf.Diagnostics](err); ok {
 		for _, p := range many {
 			if !p.Warning {
 				return p, true

@@ -33,7 +33,7 @@ func init() {
 		"ARRAY_MIN(ARRAY(a, b))":                "LEAST",
 		"LATERAL VIEW EXPLODE(array) AS name after FROM table": "EXPLODE POSEXPLODE UNNEST REGEXP_SPLIT_TO_TABLE",
 	} {
-		for _, name := range strings.Fields(names) {
+		for name := range strings.FieldsSeq(names) {
 			elsewhere[name] = here
 		}
 	}

@@ -96,7 +96,7 @@ func register(group string, list []builtin) {
 	for i := range list {
 		b := &list[i]
 		b.group = group
-		for _, name := range strings.Fields(b.name) {
+		for name := range strings.FieldsSeq(b.name) {
 			if registry.byName[name] != nil {
 				panic("expr: function " + name + " is registered twice")
 			}

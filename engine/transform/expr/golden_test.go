@@ -175,16 +175,14 @@ func result(t *testing.T, text string, b *record.Batch, mode Mode, unfolded bool
 	c := &compiler{schema: b.Schema, mode: mode, columns: map[int]*node{}, unfolded: unfolded}
 	n, err := c.expr(e)
 	if err != nil {
-		var se *syntax.Error
-		if errors.As(err, &se) {
+		if se, ok := errors.AsType[*syntax.Error](err); ok {
 			return "error: " + se.Message
 		}
 		return "error: " + err.Error()
 	}
 	p := (&Program{root: n, slots: c.slots}).WithEnv(testEnv())
 	a, err := p.Eval(context.Background(), b)
-	var rows RowErrors
-	if errors.As(err, &rows) {
+	if rows, ok := errors.AsType[RowErrors](err); ok {
 		if len(rows) != b.Rows() || !a.IsNull(0) {
 			t.Errorf("%s: %d of %d equal rows failed, value %s", text, len(rows), b.Rows(), a.ValueStr(0))
 		}

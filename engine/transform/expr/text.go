@@ -2,6 +2,7 @@ package expr
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -53,10 +54,8 @@ func appendFloat(dst []byte, x float64, size int) []byte {
 	case a == 0 || (a >= 1e-3 && a < 1e7):
 		start := len(dst)
 		dst = strconv.AppendFloat(dst, x, 'f', -1, size)
-		for _, c := range dst[start:] {
-			if c == '.' {
-				return dst
-			}
+		if slices.Contains(dst[start:], '.') {
+			return dst
 		}
 		return append(dst, '.', '0')
 	}

@@ -279,8 +279,7 @@ const invalidGrant = "invalid_grant"
 
 // errorCode returns the OAuth error code of a request to the token endpoint; "" if there is none.
 func errorCode(err error) string {
-	var refused *oauth2.RetrieveError
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
 		return refused.ErrorCode
 	}
 	return ""

@@ -11,7 +11,7 @@ import (
 func TestLikelyRenames(t *testing.T) {
 	table := func(names string) *record.Schema { // a name in upper case is that of a text
 		out := &record.Schema{}
-		for _, name := range strings.Fields(names) {
+		for name := range strings.FieldsSeq(names) {
 			kind := record.Boolean
 			if name == strings.ToUpper(name) {
 				kind = record.String

@@ -36,7 +36,7 @@ func TestPartitionsKeepTheSpellingOfTheirTarget(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			out := filepath.Join(dir, "out")
-			for _, partition := range strings.Fields(c.old) {
+			for partition := range strings.FieldsSeq(c.old) {
 				put(t, out, map[string]string{partition + "/old.csv": "0\n"})
 			}
 			b := formattest.Batch(t, formattest.Schema(t, "id int", "d int", "v string"), "1|1|a=b", "2|2|%3D:")

@@ -91,8 +91,7 @@ func (c Connector) newTable(ctx context.Context, run plugin.Job, opts *option.Va
 		return nil, err
 	}
 	if t.found, err = files.list(ctx, t.sys, t.root); err != nil {
-		var connection conf.Diagnostic
-		if errors.As(err, &connection) {
+		if connection, ok := errors.AsType[conf.Diagnostic](err); ok {
 			return nil, connection
 		}
 		if permanent(err) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
 	"net/url"
 	"strings"
@@ -72,9 +73,7 @@ func (c Endpoint) Parameters() (map[string]string, error) {
 			out[k] = values.Get(k)
 		}
 	}
-	for k, v := range c.Properties {
-		out[k] = v
-	}
+	maps.Copy(out, c.Properties)
 	return out, nil
 }
 

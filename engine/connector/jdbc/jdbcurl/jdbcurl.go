@@ -185,7 +185,7 @@ func (t *Target) address(s scheme, text string) error {
 		}
 		hosts = hosts[at+1:]
 	}
-	for _, part := range strings.Split(hosts, ",") {
+	for part := range strings.SplitSeq(hosts, ",") {
 		h, err := hostOf(part, s.port)
 		if err != nil {
 			return err
@@ -249,7 +249,7 @@ func (p *parameters) set(name, value string) {
 
 func parametersOf(query string) (*parameters, error) {
 	p := &parameters{values: map[string]string{}}
-	for _, part := range strings.Split(strings.ReplaceAll(query, "&amp;", "&"), "&") {
+	for part := range strings.SplitSeq(strings.ReplaceAll(query, "&amp;", "&"), "&") {
 		if part == "" {
 			continue
 		}

@@ -28,7 +28,7 @@ var keyStores = set(`trustCertificateKeyStoreUrl clientCertificateKeyStoreUrl tr
 
 func set(names string) map[string]bool {
 	out := map[string]bool{}
-	for _, name := range strings.Fields(names) {
+	for name := range strings.FieldsSeq(names) {
 		out[strings.ToLower(name)] = true
 	}
 	return out
@@ -184,7 +184,7 @@ func (t *Target) encryption(p *parameters) {
 func (t *Target) postgres(key, name, value string) (known bool, err error) {
 	switch key {
 	case "currentschema":
-		for _, s := range strings.Split(value, ",") {
+		for s := range strings.SplitSeq(value, ",") {
 			s = strings.Trim(strings.TrimSpace(s), `"`)
 			if s != "" {
 				t.Schemas = append(t.Schemas, s)

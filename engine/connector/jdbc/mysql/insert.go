@@ -283,8 +283,7 @@ func (t *mysqlTable) settle(ctx context.Context, rows []mysqlRow, from, to int, 
 var mysqlAt = lazyregexp.New(` at row (\d+)$`)
 
 func rowOf(err error) int {
-	var e *mysql.MySQLError
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*mysql.MySQLError](err); ok {
 		if m := mysqlAt.FindStringSubmatch(e.Message); m != nil {
 			n, _ := strconv.Atoi(m[1])
 			return n - 1

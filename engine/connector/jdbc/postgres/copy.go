@@ -245,8 +245,7 @@ func (t *pgTable) sorted() string {
 }
 
 func pgCode(err error) string {
-	var e *pgconn.PgError
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return e.Code
 	}
 	return ""
@@ -270,8 +269,7 @@ func (c *pgCopy) copy(ctx context.Context, table string, rows []dialect.Piece, r
 		return -1, nil
 	}
 	bad := -1
-	var e *pgconn.PgError
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		if m := pgLine.FindStringSubmatch(e.Where); m != nil {
 			bad, _ = strconv.Atoi(m[1])
 			bad = stream.at(bad - 1)

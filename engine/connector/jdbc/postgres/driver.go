@@ -93,8 +93,7 @@ type pgConnectError struct{ error }
 func (e pgConnectError) Unwrap() error { return e.error }
 
 func (e pgConnectError) Error() string {
-	var answer *pgconn.PgError
-	if errors.As(e.error, &answer) {
+	if answer, ok := errors.AsType[*pgconn.PgError](e.error); ok {
 		return answer.Error()
 	}
 	var lines []string

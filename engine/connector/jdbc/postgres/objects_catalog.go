@@ -214,7 +214,7 @@ var neverCopied = func() string {
 		`SELECT tableoid, oid FROM pg_publication WHERE pubname NOT LIKE 'seikan\_%'`,
 		"SELECT tableoid, oid FROM pg_type x WHERE typtype = 'b' AND " + ownObject("pg_type", "x.oid"),
 	}
-	for _, catalog := range strings.Fields(`pg_am pg_cast pg_conversion pg_event_trigger pg_foreign_data_wrapper pg_foreign_server
+	for catalog := range strings.FieldsSeq(`pg_am pg_cast pg_conversion pg_event_trigger pg_foreign_data_wrapper pg_foreign_server
 		pg_language pg_opclass pg_operator pg_opfamily pg_transform pg_ts_config pg_ts_dict pg_ts_parser pg_ts_template`) {
 		selects = append(selects, "SELECT tableoid, oid FROM "+catalog+" x WHERE "+ownObject(catalog, "x.oid"))
 	}

@@ -5,6 +5,7 @@ package sink
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -70,7 +71,7 @@ func (r *replica) window(continues bool, changes ...string) {
 	r.Helper()
 	from := record.Position{Rows: r.at}
 	r.at += int64(len(changes))
-	for table := len(r.inputs) - 1; table >= 0; table-- {
+	for table, v := range slices.Backward(r.inputs) {
 		var lines []string
 		var ordinals []int64
 		var notes []record.RowNote
@@ -90,7 +91,7 @@ func (r *replica) window(continues bool, changes ...string) {
 		if lines == nil {
 			continue
 		}
-		b := batch(r, r.inputs[table], lines...)
+		b := batch(r, v, lines...)
 		b.Split = "log"
 		b.From = from
 		b.To = from

@@ -233,7 +233,7 @@ func sqliteType(declared string) (record.Type, *int64) {
 	}
 	name := strings.Join(words, " ")
 	var numbers []int
-	for _, a := range strings.Split(args, ",") {
+	for a := range strings.SplitSeq(args, ",") {
 		if n, err := strconv.Atoi(strings.TrimSpace(a)); err == nil {
 			numbers = append(numbers, n)
 		}

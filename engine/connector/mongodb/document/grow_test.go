@@ -12,7 +12,7 @@ import (
 
 func sampleOf(t *testing.T, documents string) *Sample {
 	var s Sample
-	for _, text := range strings.Fields(documents) {
+	for text := range strings.FieldsSeq(documents) {
 		s.Add(parsed(t, text))
 	}
 	return &s

@@ -116,7 +116,7 @@ func TestWhichIdentityIsUsed(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Cleanup(cloud.Enforce(c.policy))
-			for _, variable := range strings.Fields(c.env) {
+			for variable := range strings.FieldsSeq(c.env) {
 				name, value, _ := strings.Cut(variable, "=")
 				t.Setenv(name, value)
 			}

@@ -1,6 +1,7 @@
 package syntax
 
 import (
+	"slices"
 	"strings"
 
 	"seikan/engine/foundation/advice"
@@ -212,10 +213,8 @@ var joins = []string{"JOIN", "INNER", "LEFT", "RIGHT", "FULL", "CROSS", "NATURAL
 func (p *parser) clauses(s *Select) error {
 	t := p.peek()
 	if t.kind == tokenWord {
-		for _, j := range joins {
-			if t.upper == j {
-				return p.refuse(t, "Unsupported SQL syntax: %s", "JOIN")
-			}
+		if slices.Contains(joins, t.upper) {
+			return p.refuse(t, "Unsupported SQL syntax: %s", "JOIN")
 		}
 	}
 	if t.kind == tokenQuoted || (t.kind == tokenWord && (t.upper == "AS" || !isReserved(t.upper))) {

@@ -13,8 +13,7 @@ import (
 func WantError(t testing.TB, err error, parts ...string) {
 	t.Helper()
 	text := fmt.Sprint(err)
-	var problems conf.Diagnostics
-	if errors.As(err, &problems) {
+	if problems, ok := errors.AsType[conf.Diagnostics](err); ok {
 		for _, p := range problems {
 			text += "\n" + p.Help
 		}
