@@ -139,10 +139,10 @@ generate: build ## reference pages, the OpenAPI document and the console's types
 CONSOLE := npm --prefix web/console run
 
 web/console/node_modules/.package-lock.json: web/console/package-lock.json
-	cd web/console && npx --yes npm@11 ci --ignore-scripts --no-audit --no-fund
+	cd web/console && npm ci --ignore-scripts --no-audit --no-fund
 	@touch $@
 
-console: web/console/node_modules/.package-lock.json ## build the web console (Node 20.19 or newer)
+console: web/console/node_modules/.package-lock.json ## build the web console (Node 26 or newer)
 	$(CONSOLE) types
 	$(CONSOLE) build
 	web/console/sources.sh >web/console/dist/sources.sha256

@@ -31,6 +31,6 @@ jobs:
           go-version-file: go.mod
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq lzop strace
       - run: make ${{ matrix.targets }}

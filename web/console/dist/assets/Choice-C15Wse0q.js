@@ -1,1 +1,0 @@
-import{R as e}from"./base-CaCUe1Bc.js";var t=e();function n({label:e,options:n,value:r,choose:i}){return(0,t.jsx)(`div`,{className:`seg`,role:`group`,"aria-label":e,children:n.map(([e,n])=>(0,t.jsx)(`button`,{type:`button`,"aria-pressed":e===r,onClick:()=>i(e),children:n},e))})}export{n as t};

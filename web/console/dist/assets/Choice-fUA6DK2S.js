@@ -1,0 +1,1 @@
+import{bt as e}from"./base-BasIjyG7.js";var t=e();function n({label:e,options:n,value:r,choose:i}){return t.jsx(`div`,{className:`seg`,role:`group`,"aria-label":e,children:n.map(([e,n])=>t.jsx(`button`,{type:`button`,"aria-pressed":e===r,onClick:()=>i(e),children:n},e))})}export{n as t};

@@ -1,0 +1,1 @@
+import{bt as e}from"./base-BasIjyG7.js";var t=e();function n({icon:e,color:n=``,children:r}){return t.jsxs(`li`,{children:[t.jsx(e,{className:`i ${n}`,"aria-hidden":!0}),t.jsx(`span`,{children:r})]})}export{n as t};

@@ -1,1 +1,0 @@
-import{R as e}from"./base-CaCUe1Bc.js";var t=e();function n({icon:e,color:n=``,children:r}){return(0,t.jsxs)(`li`,{children:[(0,t.jsx)(e,{className:`i ${n}`,"aria-hidden":!0}),(0,t.jsx)(`span`,{children:r})]})}export{n as t};

@@ -1,1 +1,0 @@
-import{R as e,a as t}from"./base-CaCUe1Bc.js";var n=e();function r({code:e}){return/^CFG-\d{3}$/.test(e)?(0,n.jsx)(t,{to:`/manual/error-codes#${e}`,target:`_blank`,children:e}):e}export{r as t};

@@ -1,0 +1,1 @@
+import{bt as e,i as t}from"./base-BasIjyG7.js";var n=e();function r({code:e}){return/^CFG-\d{3}$/.test(e)?n.jsx(t,{to:`/manual/error-codes#${e}`,target:`_blank`,children:e}):e}export{r as t};

@@ -1,1 +1,0 @@
-import{R as e,f as t,s as n}from"./base-CaCUe1Bc.js";var r=e();function i(){let{pathname:e,search:i,hash:a}=t();return(0,r.jsx)(n,{to:{pathname:e.replace(/^\/connectors/i,`/manual/options`),search:i,hash:a},replace:!0})}export{i as Component};

@@ -1,0 +1,1 @@
+import{bt as e,c as t,d as n}from"./base-BasIjyG7.js";var r=e();function i(){let{pathname:e,search:i,hash:a}=n();return r.jsx(t,{to:{pathname:e.replace(/^\/connectors/i,`/manual/options`),search:i,hash:a},replace:!0})}export{i as Component};

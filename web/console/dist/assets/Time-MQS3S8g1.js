@@ -1,1 +1,0 @@
-import{u as e}from"./index-CInW0nIy.js";import{t}from"./now-BrZWRA28.js";import{R as n}from"./base-CaCUe1Bc.js";var r=n();function i({ms:t,className:n}){let i=e();return(0,r.jsx)(`time`,{className:n,dateTime:new Date(t).toISOString(),title:i.exact(t),children:i.time(t)})}function a({since:n}){return e().duration(Math.max(0,t()-n))}export{i as n,a as t};

@@ -1,0 +1,1 @@
+import{t}from"./createLucideIcon-D7ujD0tt.js";var e={name:`check`,size:24,node:[[`path`,{d:`M20 6 9 17l-5-5`,key:`1gmf2c`}]]};e.node;var n=t(e);export{n as t};

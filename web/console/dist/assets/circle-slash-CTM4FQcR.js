@@ -1,0 +1,1 @@
+import{t}from"./createLucideIcon-D7ujD0tt.js";var e={name:`circle-slash`,size:24,node:[[`circle`,{cx:`12`,cy:`12`,r:`10`,key:`1mglay`}],[`line`,{x1:`9`,x2:`15`,y1:`15`,y2:`9`,key:`1dfufj`}]]};e.node;var n=t(e);export{n as t};

@@ -1,0 +1,1 @@
+import{t}from"./createLucideIcon-D7ujD0tt.js";var e={name:`info`,size:24,node:[[`circle`,{cx:`12`,cy:`12`,r:`10`,key:`1mglay`}],[`path`,{d:`M12 16v-4`,key:`1dtifu`}],[`path`,{d:`M12 8h.01`,key:`e9boi3`}]]};e.node;var n=t(e);export{n as t};

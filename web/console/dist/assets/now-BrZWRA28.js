@@ -1,1 +1,0 @@
-import{r as e}from"./rolldown-runtime-XKyaHtl9.js";import{z as t}from"./base-CaCUe1Bc.js";var n=e(t(),1),r=new Set,i=Date.now(),a;function o(){i=Date.now(),r.forEach(e=>e())}function s(e){return r.add(e),a??=setInterval(o,1e3),Date.now()-i>1e3&&o(),()=>{r.delete(e),r.size||(clearInterval(a),a=void 0)}}function c(){return(0,n.useSyncExternalStore)(s,()=>i)}export{c as t};

@@ -1,0 +1,1 @@
+import{r}from"./rolldown-runtime-BLXQ4ufn.js";import{qt as t}from"./base-BasIjyG7.js";var n=r(t(),1),e=new Set,i=Date.now(),a;function o(){i=Date.now(),e.forEach(r=>r())}function s(r){return e.add(r),a??=setInterval(o,1e3),Date.now()-i>1e3&&o(),()=>{e.delete(r),e.size||(clearInterval(a),a=void 0)}}function c(){return n.useSyncExternalStore(s,()=>i)}export{c as t};

@@ -1,0 +1,1 @@
+import{t}from"./createLucideIcon-D7ujD0tt.js";var e={name:`plus`,size:24,node:[[`path`,{d:`M5 12h14`,key:`1ays0h`}],[`path`,{d:`M12 5v14`,key:`s699le`}]]};e.node;var n=t(e);export{n as t};

@@ -1,1 +1,0 @@
-var e=/^\s*SET\s+dialect\s*=\s*postgres\s*;\n?/i;function t(t){return e.test(t)?`postgres`:`sqlite`}function n(t){return t.replace(e,``)}function r(t,n){return t===`postgres`&&n.trim()&&!e.test(n)?`SET dialect = postgres;\n${n}`:n}export{t as n,r,n as t};

@@ -1,1 +1,0 @@
-var e=1e3,t=60*e,n=60*t,r=[1,2,5,10,15,30].map(t=>t*e).concat([1,2,5,10,15,30].map(e=>e*t),[1,2,3,6,12,24].map(e=>e*n));function i(t,n,i=!1){if(!(t>0))return[0,1];let a=t/n,o=10**Math.floor(Math.log10(a)),s=([1,2,2.5,5,10].find(e=>e*o>=a)??10)*o,c=i&&a>e?r.find(e=>e>=a)??s:s;return Array.from({length:Math.ceil(t/c)+1},(e,t)=>Number((t*c).toPrecision(12)))}export{i as t};

@@ -1,0 +1,1 @@
+var e=[1,2,5,10,15,30].map(e=>e*1e3).concat([1,2,5,10,15,30].map(e=>e*6e4),[1,2,3,6,12,24].map(e=>e*36e5));function t(t,n,r=!1){if(!(t>0))return[0,1];let i=t/n,a=10**Math.floor(Math.log10(i)),o=([1,2,2.5,5,10].find(e=>e*a>=i)??10)*a,s=r&&i>1e3?e.find(e=>e>=i)??o:o;return Array.from({length:Math.ceil(t/s)+1},(e,t)=>Number((t*s).toPrecision(12)))}export{t};
