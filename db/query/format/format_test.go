@@ -68,7 +68,7 @@ orders,12,0.5,733584788375666689
 {"job_name":"订单同步","rows":"9007199254740993","ratio":3.0,"id":null},
 {"job_name":"=HYPERLINK(\"x\")","rows":-5,"ratio":"Infinity","id":"AB01"},
 {"job_name":"-5","rows":null,"ratio":1e-09,"id":"a|b\n\u001b[31m` + "\u202e" + `"},
-{"job_name":"","rows":0,"ratio":-0.25,"id":"\ufffd"}]
+{"job_name":"","rows":0,"ratio":-0.25,"id":"` + "\uFFFD" + `"}]
 `},
 		{"markdown", format.Options{}, `
 | job_name | rows | ratio | id |

@@ -8,12 +8,14 @@ import (
 	"os"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
+	awsretry "github.com/aws/aws-sdk-go-v2/aws/retry"
 	"github.com/aws/aws-sdk-go-v2/config"
 	"github.com/aws/aws-sdk-go-v2/credentials"
 	"github.com/aws/aws-sdk-go-v2/credentials/ec2rolecreds"
 	"github.com/aws/aws-sdk-go-v2/credentials/endpointcreds"
 	"github.com/aws/aws-sdk-go-v2/credentials/processcreds"
 	"github.com/aws/aws-sdk-go-v2/credentials/stscreds"
+	"github.com/aws/aws-sdk-go-v2/feature/ec2/imds"
 	"github.com/aws/aws-sdk-go-v2/service/sts"
 	"github.com/aws/smithy-go/logging"
 )
@@ -93,7 +95,7 @@ func (l Login) provider(ctx context.Context, source string) (name string, _ aws.
 		provider, err := container()
 		return nameOfContainer, provider, err
 	case FromInstance:
-		return nameOfInstance, ec2rolecreds.New(), nil
+		return nameOfInstance, ec2rolecreds.New(func(o *ec2rolecreds.Options) { o.Client = imds.New(imds.Options{}, retryOnce) }), nil
 	case FromWebIdentity:
 		provider, err := l.webIdentity(ctx)
 		return nameOfWebIdentity(), provider, err
@@ -122,7 +124,17 @@ func (l Login) load(ctx context.Context, options ...func(*config.LoadOptions) er
 	}
 	options = append(options, config.WithDefaultRegion(region), config.WithLogger(logging.Nop{}),
 		config.WithAssumeRoleCredentialOptions(nameRoleSession), config.WithWebIdentityRoleCredentialOptions(nameWebSession))
-	return config.LoadDefaultConfig(ctx, options...)
+	metadata := &struct{ *imds.Client }{} // the client needs the loaded configuration, which needs the client
+	options = append(options, config.WithEC2RoleCredentialOptions(func(o *ec2rolecreds.Options) { o.Client = metadata }))
+	loaded, err := config.LoadDefaultConfig(ctx, options...)
+	metadata.Client = imds.NewFromConfig(loaded, retryOnce)
+	return loaded, err
+}
+
+// retryOnce keeps the backoff within the five seconds of a request to the metadata service. Beyond them, a busy service would look
+// like a silent one, which is a permanent failure.
+func retryOnce(o *imds.Options) {
+	o.Retryer = awsretry.AddWithMaxAttempts(awsretry.NewStandard(), 2)
 }
 
 // nameRoleSession replaces the SDK's random name, because MSK refuses a renewed login under another name.
