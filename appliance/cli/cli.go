@@ -112,6 +112,7 @@ func rootCommand(t *terminal.Terminal) *cobra.Command {
 	})
 	addCommands(root, t)
 	cmdline.UsageErrors(root)
+	cmdline.PlainSwitches(root)
 	return root
 }
 
