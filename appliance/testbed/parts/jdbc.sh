@@ -20,7 +20,7 @@ drivers() {
   done
   part_jars jdbc-drivers <<<"<dependencies>$all</dependencies>"
   part_jars duckdb-driver <<<"<dependencies><dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId>
-    <version>1.5.5.0</version></dependency></dependencies>"
+    <version>2.0.1.0</version></dependency></dependencies>"
 }
 part_start() {
   need_ports "$PORT" $((PORT + 1))

@@ -16,6 +16,8 @@ import (
 
 func (s *Server) serveMySQL(listener net.Listener) {
 	protocol := server.NewServer("5.7.99", mysql.DEFAULT_COLLATION_ID, mysql.AUTH_NATIVE_PASSWORD, nil, nil)
+	users := server.NewInMemoryAuthenticationHandler(mysql.AUTH_NATIVE_PASSWORD)
+	_ = users.AddUser(User, Password) // it fails only for an unknown method
 	for {
 		socket, err := listener.Accept()
 		if err != nil {
@@ -23,7 +25,7 @@ func (s *Server) serveMySQL(listener net.Listener) {
 		}
 		go func() {
 			defer socket.Close()
-			conn, err := protocol.NewConn(socket, User, Password, &session{Server: s, offset: serverOffset})
+			conn, err := protocol.NewCustomizedConn(socket, users, &session{Server: s, offset: serverOffset})
 			for err == nil {
 				err = conn.HandleCommand()
 			}
