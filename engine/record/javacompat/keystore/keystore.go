@@ -3,6 +3,7 @@ package keystore
 
 import (
 	"bytes"
+	"crypto/sha1"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/base64"
@@ -10,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	jks "github.com/pavlo-v-chernykh/keystore-go/v4"
@@ -151,12 +153,22 @@ func pemBlocks(text []byte) (out []*pem.Block) {
 }
 
 func openJKS(store []byte, password string) (jks.KeyStore, error) {
+	if password == "" { // Java then skips the digest, and reads the certificates
+		store = withoutPassword(store)
+	}
 	opened := jks.New()
-	err := opened.Load(bytes.NewReader(store), []byte(password))
-	if err != nil && (password != "" || len(opened.Aliases()) == 0) { // without a password, Java reads certificates, too
+	if err := opened.Load(bytes.NewReader(store), []byte(password)); err != nil {
 		return opened, fmt.Errorf("%w (%w)", errPassword, err)
 	}
 	return opened, nil
+}
+
+// withoutPassword returns a Java keystore with the digest that it would have for an empty password.
+func withoutPassword(store []byte) []byte {
+	const salt = "Mighty Aphrodite" // fixed by the format
+	content := store[:max(0, len(store)-sha1.Size)]
+	digest := sha1.Sum(append([]byte(salt), content...))
+	return slices.Concat(content, digest[:])
 }
 
 func storeError(err error) error {
