@@ -150,5 +150,6 @@ func connectionLost(err error) bool {
 	}
 	var netErr net.Error // also a broken pipe
 	text := err.Error()
-	return errors.As(err, &netErr) || strings.Contains(text, "no available namenodes") || strings.HasSuffix(text, "EOF") || strings.Contains(text, "closed network connection")
+	unanswered := strings.Contains(text, "no available namenodes") || strings.Contains(text, "invalid response from namenode")
+	return errors.As(err, &netErr) || unanswered || strings.HasSuffix(text, "EOF") || strings.Contains(text, "closed network connection")
 }

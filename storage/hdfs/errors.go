@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"strings"
 	"syscall"
@@ -75,19 +74,11 @@ func (s *Store) fail(ctx context.Context, op, name string, err error) error {
 		e.Hint = remoteHint(remote)
 	case strings.Contains(err.Error(), "no available namenodes") || op == "open":
 		e.Hint = s.unreachable(err)
-		if strings.Contains(err.Error(), "dial tcp") {
-			e.Err = undialed{err}
-		}
 	case connectionLost(err):
 		e.Hint = fmt.Sprintf("the NameNode or a DataNode does not respond: check that it is running and reachable from this machine; %sdfs.client.use.datanode.hostname may have to be true", hadoopPrefix)
 	}
 	return e
 }
-
-// undialed restores the type of the error of a failed connection, of which the client keeps only the text.
-type undialed struct{ error }
-
-func (u undialed) Unwrap() error { return &net.OpError{Op: "dial", Net: "tcp", Err: u.error} }
 
 func (s *Store) who() string {
 	if s.c.Principal != "" {

@@ -12,7 +12,7 @@ import (
 
 // transientTexts are parts of errors that the client of HDFS passes on only as text.
 var transientTexts = []string{"connection refused", "i/o timeout", "no available namenodes", "no route to host", "StandbyException",
-	"SafeModeException", "could only be written to 0 of"}
+	"SafeModeException", "could only be written to 0 of", "invalid response from namenode"}
 
 // IsTransient reports whether an error of a store may go away by itself: the server is offline,
 // unreachable, busy or full. Other errors, such as wrong credentials, a missing bucket, an unknown
