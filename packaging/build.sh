@@ -20,7 +20,7 @@ dist=${DIST:-build/dist}
 # The caller's flags would change the bytes. SQLite's C code is optimized for size, as its authors recommend.
 GOFLAGS="-buildvcs=false $(grep '^.\?-' packaging/goflags | paste -s -d ' ')"
 export GOFLAGS CGO_CFLAGS=-Os
-nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.2
+nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.2
 : "${VERSION:?}" "${COMMIT:?}" "${MAINTAINER:=Seikan developers <seikan@seikan.invalid>}"
 : "${GZIP_LEVEL:=8}" # level 9 takes three times as long, and saves half a percent
 export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
