@@ -20,15 +20,15 @@ func TestWrongSinkOptionsAreNamed(t *testing.T) {
 	t.Parallel()
 	g := &target{t: t, broker: "127.0.0.1:1", topic: "t"}
 	for options, problem := range map[string]string{
-		`topic = "${regoin}"`:                "has no column \"regoin\"",
-		`topic = "a-${region}"`:              "can only be the whole topic",
-		`topic = "a b"`:                      "invalid topic name",
-		`partition_key_fields = [x]`:         "has no column \"x\"",
-		`message_columns { key = x }`:        "has no column \"x\"",
-		`message_columns { headers = id }`:   "cannot be the headers",
-		`message_columns { partition = at }`: "cannot be the partition",
-		`tombstones = true`:                  "a tombstone deletes a key",
-		`assign_partitions = [""]`:           "every message contains an empty string",
+		`topic = "${regoin}"`:                                           "has no column \"regoin\"",
+		`topic = "a-${region}"`:                                         "can only be the whole topic",
+		`topic = "a b"`:                                                 "invalid topic name",
+		`partition_key_fields = [x]`:                                    "has no column \"x\"",
+		`message_columns { key = x }`:                                   "has no column \"x\"",
+		`message_columns { headers = id }`:                              "cannot be the headers",
+		`message_columns { partition = at }`:                            "cannot be the partition",
+		`tombstones = true`:                                             "a tombstone deletes a key",
+		`assign_partitions = [""]`:                                      "every message contains an empty string",
 		"partition_key_fields = [id]\nmessage_columns { key = region }": "excludes partition_key_fields",
 	} {
 		if _, err := g.tryTo(orders, options); err == nil || !strings.Contains(err.Error(), problem) {
