@@ -15,7 +15,7 @@ export function Account({ access }: { access: Access }) {
   const [Menu, setMenu] = useState<ComponentType<{ access: Access }>>()
   if (Menu) return <Menu access={access} />
 
-  // A click reports the failure. Browsers may remember one, so nothing is tried ahead while the node is away.
+  // A click reports the failure. Browsers may remember one, so nothing is tried ahead during an outage.
   const prepare = () => void (lost || load().catch(() => undefined))
   // Not lazy(): its failure would replace the whole shell.
   const open = () =>
