@@ -66,18 +66,19 @@ func TestAnOpenLogMissesNoLaterWrite(t *testing.T) {
 
 func TestAnOpenTransactionIsALaterWrite(t *testing.T) {
 	everywhere(t, func(t *testing.T, s *server) {
-		s.exec("CREATE TABLE t (id int PRIMARY KEY) PARTITION BY RANGE (id)", "CREATE TABLE part PARTITION OF t DEFAULT", "CREATE TABLE other (id int)",
-			"INSERT INTO t VALUES (1)")
+		s.exec("CREATE TABLE t (id int PRIMARY KEY) PARTITION BY RANGE (id)", "CREATE TABLE part PARTITION OF t FOR VALUES FROM (0) TO (100)",
+			"CREATE TABLE other (id int)", "CREATE TABLE loose (id int PRIMARY KEY)", "INSERT INTO t VALUES (1)")
 		r := cdctest.StartCutover(t, "Postgres-CDC", s.block(one), nil)
 		r.Rows(1)
 		wantWrites(t, r, "without a write", nil)
 		writer := s.connect(s.name)
 		for write, want := range map[string]map[string]int64{
-			"UPDATE t SET id = 2":                      {s.name + ".public.t": 0},
-			"INSERT INTO part VALUES (2)":              {s.name + ".public.t": 0},
-			"DELETE FROM t WHERE id = 2":               nil,
-			"INSERT INTO other SELECT id FROM t":       nil,
-			"SELECT id FROM t WHERE id = 1 FOR UPDATE": nil,
+			"UPDATE t SET id = 2":         {s.name + ".public.t": 0},
+			"INSERT INTO part VALUES (2)": {s.name + ".public.t": 0},
+			"ALTER TABLE t ATTACH PARTITION loose FOR VALUES FROM (100) TO (200)": {s.name + ".public.t": 0},
+			"DELETE FROM t WHERE id = 2":                                          nil,
+			"INSERT INTO other SELECT id FROM t":                                  nil,
+			"SELECT id FROM t WHERE id = 1 FOR UPDATE":                            nil,
 		} {
 			run(t, writer, "BEGIN; "+write)
 			wantWrites(t, r, write, want)

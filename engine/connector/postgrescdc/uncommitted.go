@@ -12,11 +12,12 @@ import (
 var _ cdc.TransactionLister = (*database)(nil)
 
 // UncommittedWrites implements cdc.TransactionLister. Any user can read pg_locks, which also has prepared transactions. A
-// transaction gets its ID when it first changes a row.
+// transaction gets its ID when it first changes a row. ATTACH PARTITION takes the same lock as autovacuum, which skips partitioned tables.
 func (db *database) UncommittedWrites(ctx context.Context, tables []*record.Schema) (written []string, _ error) {
 	const ask = `WITH locks AS (SELECT * FROM pg_locks),
   changed AS (SELECT relation FROM locks
-    WHERE mode = 'RowExclusiveLock' AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
+    WHERE (mode = 'RowExclusiveLock' OR mode = 'ShareUpdateExclusiveLock' AND relation IN (SELECT partrelid FROM pg_partitioned_table))
+      AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
       AND virtualtransaction IN (SELECT virtualtransaction FROM locks WHERE locktype = 'transactionid'))
 SELECT coalesce(json_agg(w.n - 1), '[]')::text FROM unnest($1::text[]) WITH ORDINALITY w(name, n)
 WHERE to_regclass(w.name) IN (SELECT relation::regclass FROM changed UNION SELECT pg_partition_ancestors(relation) FROM changed)`
