@@ -95,8 +95,12 @@ func nextVoter(self, wanted string, all []transferCandidate) string {
 }
 
 // HandOver transfers leadership to the given node, or to the most suitable one. It does nothing if the given
-// node is this one.
+// node is this one and may lead. It fails with db.ErrNotLeader unless this node leads.
 func (q *Quorum) HandOver(ctx context.Context, to api.NodeRequest) (api.Empty, error) {
+	if !q.Raft.IsLeader() { // the caller may not have heard of an election yet
+		id, addr := q.Raft.Leader()
+		return api.Empty{}, &raft.NotLeaderError{ID: id, Addr: addr}
+	}
 	peers, err := q.survey(ctx)
 	if err != nil {
 		return api.Empty{}, fmt.Errorf("list the nodes: %w", err)
@@ -118,7 +122,8 @@ func (q *Quorum) HandOver(ctx context.Context, to api.NodeRequest) (api.Empty, e
 			mayVote:   p.Compatible && !p.Filling && roles[p.ID].Votes(),
 			index:     p.CommitIndex,
 		}
-		if !p.Reachable || p.NoReplica || p.ID == q.Raft.ID() {
+		stepsDown := p.ID == q.Raft.ID() && p.ID != to.Node
+		if !p.Reachable || p.NoReplica || stepsDown {
 			continue
 		}
 		group.Go(func() error {

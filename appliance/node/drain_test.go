@@ -1,6 +1,7 @@
 package node
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -8,6 +9,7 @@ import (
 	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/api"
+	"seikan/db"
 	"seikan/db/state"
 	"seikan/engine/manage/submit"
 )
@@ -86,4 +88,24 @@ func TestADrainedNodeIsLeftWithoutARowReadTwice(t *testing.T) {
 	if moved == 0 {
 		t.Error("nothing was moved")
 	}
+}
+
+// A request for a transfer reaches a former master if its sender has not heard of the election yet.
+func TestANodeThatMustNotLeadRefusesATransferToItself(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, 2) // only the master votes, so no election can change the roles
+	master, other := c.masterAndOther()
+	toItself := func(s *Server) error {
+		_, err := s.quorum.HandOver(t.Context(), api.NodeRequest{Node: s.Raft.ID()})
+		return err
+	}
+	if err := toItself(c.nodes[other]); !errors.Is(err, db.ErrNotLeader) {
+		t.Errorf("a follower answers a transfer to itself with %v", err)
+	}
+	wait.NoError(t, "the master accepts a transfer to itself", func() error { return toItself(master) })
+	master.placement.drained.Store(true)
+	wait.For(t, "the drained master refuses a transfer to itself", func() bool {
+		err := toItself(master)
+		return err != nil && strings.Contains(err.Error(), "is drained")
+	})
 }
