@@ -105,8 +105,6 @@ type KeyReport struct {
 	Keys   []string   `json:"keys"`   // IDs of the master's keys, the oldest first
 	Active string     `json:"active"` // seals new values
 	Nodes  []NodeKeys `json:"nodes"`
-	// Refusal is why no rotation can begin.
-	Refusal string `json:"refusal,omitempty"`
 	// Resealed indicates that a reseal with the active key has finished, and Stale is 0.
 	Resealed bool `json:"resealed"`
 	// Stale is the number of stored texts that need an older key.

@@ -3,13 +3,11 @@ package cluster
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"seikan/appliance/api"
 	"seikan/appliance/cluster/member"
 	"seikan/engine/foundation/clock"
-	"seikan/engine/foundation/release"
 )
 
 // A node that leaves says so by gossip. The leader gives its vote to a spare, by the same steps as for a lost voter, and the node
@@ -32,21 +30,6 @@ func (g *Gossip) announceLeaving() {
 	ctx, cancel := context.WithTimeout(context.Background(), 0)
 	defer cancel()
 	_ = list.UpdateMeta(ctx, func(m *member.Member) { m.Leaving = g.leaving }) // the others get it after the timeout, too
-}
-
-// onlineMembers returns the members according to gossip. None counts as leaving until all are upgraded.
-func (q *Quorum) onlineMembers(ctx context.Context, has func(context.Context, release.Feature) (bool, error)) []member.Member {
-	members := q.Gossip.Members()
-	if !slices.ContainsFunc(members, func(m member.Member) bool { return m.Leaving }) {
-		return members
-	}
-	if upgraded, _ := has(ctx, release.VoteHandovers); upgraded { // after an error, the next round asks again
-		return members
-	}
-	for i := range members {
-		members[i].Leaving = false
-	}
-	return members
 }
 
 // departureWatch ends the leader's pause when a node announces that it leaves.

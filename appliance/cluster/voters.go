@@ -10,7 +10,6 @@ import (
 	"seikan/appliance/cluster/member"
 	"seikan/appliance/config"
 	"seikan/db/raft"
-	"seikan/engine/foundation/release"
 )
 
 // Quorum maintains, on the leader, the voters and the replicas. It also detects dead workers and transfers leadership.
@@ -32,9 +31,8 @@ const (
 // to a majority until it has caught up.
 const closeBehind = 500
 
-// KeepVoters adjusts the voters and the replicas to backup-count, one change at a time. has reports whether all members have
-// a feature.
-func (q *Quorum) KeepVoters(ctx context.Context, has func(context.Context, release.Feature) (bool, error)) {
+// KeepVoters adjusts the voters and the replicas to backup-count, one change at a time.
+func (q *Quorum) KeepVoters(ctx context.Context) {
 	absences, advice := unreachableSince{}, adviceState{}
 	departures := &departureWatch{gossip: q.Gossip}
 	for wait := votersSoon / 2; departures.sleep(ctx, wait) == nil; {
@@ -44,13 +42,10 @@ func (q *Quorum) KeepVoters(ctx context.Context, has func(context.Context, relea
 			continue
 		}
 		leader, _ := q.Raft.Leader()
-		nodes := Candidates(peers, q.onlineMembers(ctx, has), leader, absences.of(peers, time.Now()))
+		nodes := Candidates(peers, q.Gossip.Members(), leader, absences.of(peers, time.Now()))
 		step, ok := member.NextStep(nodes, q.Config.BackupCount, q.Config.VoterReplace)
 		if !ok {
 			step, ok = member.NextReplicaStep(nodes, raft.MinReplicas, q.Config.VoterReplace)
-		}
-		if step.Kind == member.DropReplica {
-			ok, _ = has(ctx, release.BoundedReplicas) // after an error, the next round asks again
 		}
 		if !ok {
 			if calm(nodes) && q.Disk.PlannedVoters() == 0 { // otherwise nodes are still joining

@@ -82,7 +82,7 @@ func assemble(c *core) *Server {
 	s.http.tokenLimit.admit = gate.admit
 	s.hosts = &hosts{s: s}
 	s.jobAPI.hosts = s.hosts
-	s.placement = &placement{core: c, peers: s.peers, quorum: s.quorum, gate: gate}
+	s.placement = &placement{core: c, peers: s.peers, quorum: s.quorum}
 	s.clusterAPI = &clusterAPI{
 		core:      c,
 		authority: s.authority,

@@ -14,7 +14,6 @@ import (
 	"seikan/db/durable"
 	"seikan/db/state"
 	"seikan/engine/foundation/clock"
-	"seikan/engine/foundation/release"
 	"seikan/engine/runtime/worker"
 )
 
@@ -73,7 +72,7 @@ func (p *placement) drainNode(ctx context.Context, q api.NodeRequest) (api.Drain
 		return out, err
 	}
 	var homeless map[string]string
-	if q.On { // a master of 0.4.0 cannot tell, and a drain needs no master
+	if q.On { // an error is ignored, because a drain needs no master
 		asking, cancel := context.WithTimeout(ctx, askReleaseWithin)
 		_ = methodHomeless.Call(asking, p.peers.ToMaster(), api.NodeRequest{Node: id}, &homeless)
 		cancel()
@@ -143,11 +142,6 @@ func (p *placement) giveUpVote(ctx context.Context) {
 	if !p.quorum.LosesVote() {
 		return
 	}
-	asking, cancel := context.WithTimeout(ctx, askReleaseWithin)
-	defer cancel()
-	if upgraded, _ := p.gate.has(asking, release.VoteHandovers); !upgraded { // the master could not tell either
-		return
-	}
 	if err := p.quorum.GiveUpVote(ctx); err != nil {
 		p.Log.Warn("this node keeps its vote; wait until the cluster has replaced it before you stop another voter", "error", err)
 	}
@@ -177,16 +171,10 @@ func (p *placement) handOver(ctx context.Context) {
 	}
 }
 
-// announceReturn makes the streaming pipelines of this node wait for its next process, unless that would be drained or a
-// member is too old. It must precede the drain.
+// announceReturn makes the streaming pipelines of this node wait for its next process, unless that would be drained.
+// It must precede the drain.
 func (p *placement) announceReturn(ctx context.Context) {
 	if p.drained.Load() {
-		return
-	}
-	asking, cancel := context.WithTimeout(ctx, askReleaseWithin)
-	defer cancel()
-	if upgraded, err := p.gate.has(asking, release.AnnouncedRestarts); !upgraded {
-		p.Log.Info("the restart is not announced: not all nodes are known to be upgraded", "error", err)
 		return
 	}
 	p.handOver(ctx) // only a master that has seen the announcement waits

@@ -73,7 +73,7 @@ func (l *leader) lead(ctx context.Context, changes <-chan struct{}) {
 	if l.formation.Current(ctx) != nil {
 		return
 	}
-	wg.Go(func() { l.quorum.KeepVoters(ctx, l.gate.has) })
+	wg.Go(func() { l.quorum.KeepVoters(ctx) })
 	if l.Config.Witness {
 		wg.Go(func() { l.quorum.Yield(ctx) })
 	}

@@ -153,7 +153,7 @@ func (s *Server) settingMethods() []method {
 }
 
 func (s *Server) clusterMethods() []method {
-	keys := &rotation{core: s.core, keys: s.keys, gate: s.jobAPI.gate, uploads: s.uploads}
+	keys := &rotation{core: s.core, keys: s.keys, uploads: s.uploads}
 	return []method{
 		serve(api.MethodAbout, anyClient, func(ctx context.Context, _ api.Empty) (api.About, error) {
 			return s.clusterAPI.about(ctx), nil

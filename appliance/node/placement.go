@@ -1,13 +1,11 @@
 package node
 
 import (
-	"context"
 	"maps"
 	"sync"
 	"sync/atomic"
 
 	"seikan/appliance/cluster"
-	"seikan/engine/foundation/release"
 )
 
 // placement is what the master needs to know about this node to place tasks: its tags, and whether it is
@@ -16,7 +14,6 @@ type placement struct {
 	*core
 	peers  *cluster.Peers
 	quorum *cluster.Quorum
-	gate   *upgradeGate
 
 	tags      syncedTags
 	rebalance atomic.Bool // seatunnel.seikan.rebalance
@@ -25,14 +22,6 @@ type placement struct {
 	drained       atomic.Bool // by an administrator
 	stopping      atomic.Bool
 	returning     atomic.Bool // see announceReturn
-}
-
-// mayRebalance implements master.Cluster.MayRebalance.
-func (p *placement) mayRebalance(ctx context.Context) (bool, error) {
-	if !p.rebalance.Load() {
-		return false, nil
-	}
-	return p.gate.has(ctx, release.Rebalancing)
 }
 
 // syncedTags are the node's tags, which can be replaced over REST.

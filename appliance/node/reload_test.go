@@ -133,8 +133,8 @@ func TestReloadTakesOverWhatItCanAndListsTheRest(t *testing.T) {
 	if !s.Log.Enabled(t.Context(), slog.LevelDebug) {
 		t.Error("the log level is not in force")
 	}
-	if may, err := s.Master.MayRebalance(t.Context()); may || err != nil {
-		t.Errorf("rebalancing is not turned off: %v", err)
+	if s.Master.MayRebalance() {
+		t.Error("rebalancing is not turned off")
 	}
 	if s.placement.tags.get()["zone"] != "east" {
 		t.Errorf("tags: %v", s.placement.tags.get())

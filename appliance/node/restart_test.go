@@ -6,9 +6,7 @@ import (
 	"testing"
 
 	"seikan/appliance/api"
-	"seikan/appliance/config"
 	"seikan/appliance/testbed/wait"
-	"seikan/engine/foundation/release"
 	"seikan/engine/manage/submit"
 	"seikan/engine/runtime/rpc"
 )
@@ -21,23 +19,6 @@ func (c *testCluster) restart(i int) (announced bool) {
 	c.start(i)
 	c.waitReady(len(c.nodes))
 	return s.placement.restarting()
-}
-
-func TestRebalancingAndAnnouncedRestartsWaitForAllNodes(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 2, func(cfg *config.Config) { cfg.Rebalance = true })
-	s, other := c.masterAndOther()
-	for _, name := range []string{"0.3.0", release.Current} {
-		c.announce(c.nodes[other], name)
-		upgraded := name == release.Current
-		if may, err := s.Master.MayRebalance(t.Context()); may != upgraded || err != nil {
-			t.Errorf("beside a node of %s, MayRebalance is %v, %v", name, may, err)
-		}
-		s.placement.announceReturn(t.Context())
-		if announced := s.placement.returning.Load(); announced != upgraded {
-			t.Errorf("beside a node of %s, a restart is announced: %v", name, announced)
-		}
-	}
 }
 
 // Of two nodes, only the master votes, so it must hand over its vote before the other one can wait for it.

@@ -12,7 +12,6 @@ import (
 	"seikan/db/backup"
 	"seikan/db/state"
 	"seikan/engine/foundation/failpoint"
-	"seikan/engine/foundation/release"
 	"seikan/engine/runtime/master"
 )
 
@@ -21,7 +20,6 @@ import (
 type rotation struct {
 	*core
 	keys    *cluster.Keyring
-	gate    *upgradeGate
 	uploads *stateBackups
 }
 
@@ -50,16 +48,6 @@ func keyStep[A any](
 	}
 }
 
-// refusal returns why the key cannot be rotated, or "".
-func (r *rotation) refusal(ctx context.Context) (string, error) {
-	oldest, err := r.gate.oldest(ctx)
-	if err != nil || release.KeyRotation.In(oldest.release) {
-		return "", err
-	}
-	return fmt.Sprintf("rotating the cluster key requires release %s on all nodes: upgrade and start %s, or remove it",
-		release.KeyRotation, oldest.addr), nil
-}
-
 // report returns the progress of the rotation. All nodes read their key files for it.
 func (r *rotation) report(ctx context.Context, _ api.KeyRequest) (out api.KeyReport, err error) {
 	out, recorded, err := r.survey(ctx)
@@ -79,9 +67,6 @@ func (r *rotation) report(ctx context.Context, _ api.KeyRequest) (out api.KeyRep
 
 // survey returns the part of a report that is about the nodes, and the recorded rotation.
 func (r *rotation) survey(ctx context.Context) (out api.KeyReport, recorded state.Rotation, err error) {
-	if out.Refusal, err = r.refusal(ctx); err != nil {
-		return out, recorded, err
-	}
 	own, err := r.keys.Own(ctx, true)
 	if err != nil {
 		return out, recorded, err
@@ -189,9 +174,6 @@ func (r *rotation) activate(ctx context.Context, q api.KeyRequest) (state.Rotati
 	if err != nil {
 		return recorded, err
 	}
-	if report.Refusal != "" {
-		return recorded, errors.New(report.Refusal)
-	}
 	newest := report.Keys[len(report.Keys)-1]
 	if err := checkNodes(report.Nodes, newest, q.SkipOffline); err != nil || recorded.KeyID == newest {
 		return recorded, err
@@ -242,8 +224,6 @@ func (r *rotation) retire(ctx context.Context, q api.KeyRequest) (api.KeyReport,
 	switch {
 	case err != nil:
 		return report, err
-	case report.Refusal != "":
-		return report, errors.New(report.Refusal)
 	case !report.Resealed:
 		return report, errors.New("the state is not resealed with a new key: run seikan cluster key reseal first")
 	}

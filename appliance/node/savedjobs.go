@@ -6,7 +6,6 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/db/state"
-	"seikan/engine/foundation/release"
 	"seikan/engine/manage/savedjob"
 )
 
@@ -58,11 +57,6 @@ func (a *jobAPI) tryPlan(ctx context.Context, trial savedjob.Trial) (out savedjo
 
 // tryPlanHere is savedjob.Planner.Try on this node.
 func (a *jobAPI) tryPlanHere(ctx context.Context, trial savedjob.Trial) (savedjob.Outcome, error) {
-	oldest, err := a.gate.oldest(ctx)
-	if err != nil {
-		return savedjob.Outcome{}, err
-	}
 	planner := savedjob.Planner{Jobs: a.jobs, Blobs: a.Blobs, Build: a.services.Jobs.PlanVersion}
-	planner.Upgraded = release.JobChanges.In(oldest.release)
 	return planner.Try(ctx, trial)
 }

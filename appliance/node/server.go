@@ -199,7 +199,7 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 	s.Master.Hosts = s.hosts
 	s.Master.Leadership = s.Raft.Leadership
 	s.Master.Alone = s.isAlone
-	s.Master.MayRebalance = s.placement.mayRebalance
+	s.Master.MayRebalance = s.placement.rebalance.Load
 	s.worker = worker.New(worker.Config{
 		Info:          s.info,
 		Volume:        volumeOf,

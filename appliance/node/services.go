@@ -33,7 +33,7 @@ import (
 func (s *Server) startServices() {
 	sealer := s.keys.Current
 	s.http.accounts = s.http.openAccounts()
-	s.http.accounts.EnableSSO(s.Config.SSO, sealer, s.jobAPI.gate.rechecksUsers)
+	s.http.accounts.EnableSSO(s.Config.SSO, sealer)
 	s.leader.recheckUsers = s.http.accounts.RecheckUsers
 	s.startJobService()
 	*s.services.Saved = savedjob.Service{

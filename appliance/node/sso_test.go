@@ -17,7 +17,6 @@ import (
 	"seikan/appliance/config"
 	"seikan/appliance/testbed/wait"
 	"seikan/engine/foundation/keyring"
-	"seikan/engine/foundation/release"
 	"seikan/web/auth/sso"
 	"seikan/web/auth/sso/ssotest"
 )
@@ -82,9 +81,6 @@ func TestSingleSignOnSpansNodesAndEndsOnEveryPort(t *testing.T) {
 	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	b := &signOnBrowser{t, http.Client{Jar: jar, CheckRedirect: stay}}
 
-	c.announce(second, release.Unreported)
-	b.waitFor(first, sso.StartPath, "/console/login?refused=not_upgraded")
-	c.announce(second, release.Current)
 	b.waitFor(second, sso.StartPath, issuer.URL)
 	b.waitFor(first, sso.StartPath, issuer.URL)
 

@@ -85,12 +85,6 @@ func (g *upgradeGate) oldest(ctx context.Context) (memberRelease, error) {
 	return oldest, nil
 }
 
-// has reports whether all members have a feature.
-func (g *upgradeGate) has(ctx context.Context, f release.Feature) (bool, error) {
-	oldest, err := g.oldest(ctx)
-	return err == nil && f.In(oldest.release), err
-}
-
 // ask gets the release from a member itself. A node that has just joined is not in gossip yet.
 func (g *upgradeGate) ask(ctx context.Context, m *memberRelease) {
 	ctx, cancel := context.WithTimeout(ctx, askReleaseWithin)

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"testing"
 
-	"seikan/appliance/api"
 	"seikan/appliance/cluster/member"
 	"seikan/appliance/testbed/wait"
 	"seikan/db/state"
@@ -129,9 +128,6 @@ func TestNewOptionsAndDefaultsWaitForAllNodes(t *testing.T) {
 	c.announce(c.nodes[other], release.Unreported)
 	_, err := submitted("added = true")
 	refused(err, release.Current, `option "added" of source Recent`, "upgrade all nodes first")
-	if _, err := callAdmin[api.Resealing](t, s, "key.reseal", api.KeyRequest{}); err == nil || !strings.Contains(err.Error(), "upgrade and start "+addr) {
-		t.Errorf("the cluster key is rotated: %v", err)
-	}
 	_, err = submitted("tables = [{ added = true }]")
 	refused(err, release.Current, `option "added" of tables[0] of source Recent`)
 	_, err = s.services.Saved.Save(t.Context(), savedjob.Request{Text: recentJob("added = true")})

@@ -217,8 +217,7 @@ func (n *Node) AddReplica(ctx context.Context, id string) error {
 	})
 }
 
-// DropReplica makes a non-voter delete its replica. The node stays a member. Only the leader can call it, and only when all
-// members have release.BoundedReplicas: older programs are rejected from then on.
+// DropReplica makes a non-voter delete its replica. The node stays a member. Only the leader can call it.
 func (n *Node) DropReplica(ctx context.Context, id string) error {
 	return n.registry.change(ctx, func(now *roster) error {
 		if m, found := findMember(now.Replicas, id); !found || m.Voter {

@@ -3,7 +3,6 @@ package plan
 import (
 	"path/filepath"
 
-	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
@@ -14,20 +13,11 @@ const NotVerified = "as the connector gives; not verified"
 
 // checkHosted reports why a job cannot use the plugin of a node, if that is hosted. It returns false in that case.
 func (b *builder) checkHosted(n *node) bool {
-	if plugin.FindHosted(n.kind, n.name) == nil {
+	if !b.env.Mirror || plugin.FindHosted(n.kind, n.name) == nil {
 		return true
 	}
-	problem := conf.Diagnostic{Code: "CFG-081", Pos: n.at}
-	switch {
-	case !b.common.Has(release.HostedConnectors):
-		problem.Help = "upgrade all nodes of the cluster"
-		b.problems.Add(problem.Saying("%s is a hosted connector, which the older nodes of this cluster cannot run", n.name))
-	case b.env.Mirror:
-		problem.Help = "remove mirror from env, or use a native connector"
-		b.problems.Add(problem.Saying("%s is a hosted connector, so Seikan cannot keep a mirror equal to its source", n.name))
-	default:
-		return true
-	}
+	problem := conf.Diagnostic{Code: "CFG-081", Pos: n.at, Help: "remove mirror from env, or use a native connector"}
+	b.problems.Add(problem.Saying("%s is a hosted connector, so Seikan cannot keep a mirror equal to its source", n.name))
 	return false
 }
 

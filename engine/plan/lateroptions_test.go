@@ -95,7 +95,6 @@ func TestLaterOptionsThatCannotBeFollowedAreRefused(t *testing.T) {
 		stamp = `Metadata { metadata_fields { SourceTimestamp = at } }`
 		both  = `Replace { replace_field = a, replace_fields = [ab], pattern = x, replacement = y }`
 	)
-	upgrading := plugin.Job{OldestRelease: "0.4.0"}
 	for _, c := range []struct {
 		transform string
 		job       plugin.Job
@@ -103,9 +102,7 @@ func TestLaterOptionsThatCannotBeFollowedAreRefused(t *testing.T) {
 	}{
 		{fmt.Sprintf(paths, "int, date"), plugin.Job{}, "t[a ab x y]"},
 		{fmt.Sprintf(paths, "int"), plugin.Job{}, "1 values for 2 paths"},
-		{fmt.Sprintf(paths, "int, date"), upgrading, "requires release 0.5.0"},
 		{stamp, plugin.Job{}, "t[a ab at]"},
-		{stamp, upgrading, "requires release 0.5.0"},
 		{both, plugin.Job{}, "replace_fields is given too"},
 		{both, begunByOlderRelease, "t[a ab]"},
 		{`FieldRename { specific = [{ field_name = a, target_name = ab }] }`, plugin.Job{}, "both become ab"},

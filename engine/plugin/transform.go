@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -115,14 +114,6 @@ const (
 	FirstMatch = "FIRST_MATCH"
 	AllMatch   = "ALL_MATCH"
 )
-
-// CheckLaterValue returns a problem with an option if the cluster has nodes without release.LaterTransformValues.
-func CheckLaterValue(job Job, opts *option.Values, key string) error {
-	if job.Has(release.LaterTransformValues) {
-		return nil
-	}
-	return opts.Problem(key, "upgrade all nodes first", "this value requires release %s on all nodes", string(release.LaterTransformValues))
-}
 
 // perTable adds TableMatchRegex, TableTransform and RuleMatchMode to the spec of a transform.
 func perTable(spec *option.Spec) {

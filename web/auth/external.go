@@ -21,19 +21,16 @@ type external struct {
 	provider  *sso.Provider  // nil: OpenID Connect is off
 	directory *sso.Directory // nil: LDAP is off
 	sealer    func() (*job.Sealer, error)
-	upgraded  func(context.Context) (bool, error)
 
 	rechecks singleflight.Group // by user
 	outages  sync.Map           // by user: the time of the last recheck, if that got no answer
 }
 
-// EnableSSO turns on the providers of a configuration. Call it before the first request. upgraded reports whether all nodes
-// recheck external users; until then, none can sign in.
-func (a *Accounts) EnableSSO(c sso.Config, sealer func() (*job.Sealer, error), upgraded func(context.Context) (bool, error)) {
+// EnableSSO turns on the providers of a configuration. Call it before the first request.
+func (a *Accounts) EnableSSO(c sso.Config, sealer func() (*job.Sealer, error)) {
 	x := &a.external
 	x.config = c
 	x.sealer = sealer
-	x.upgraded = upgraded
 	if c.OIDC.Issuer != "" {
 		x.provider = sso.NewProvider(c.OIDC, a.Clock)
 	}
@@ -71,21 +68,11 @@ var (
 	ErrDenied       = &Refusal{"denied", "The sign-in was canceled or denied at the identity provider."}
 	ErrStaleFlow    = &Refusal{"stale", "The sign-in has expired, or began in another browser. Try again."}
 	ErrUntrusted    = &Refusal{"untrusted", "The identity provider's response could not be verified. Try again, or ask an admin to check the node's log."}
-	ErrNotUpgraded  = &Refusal{"not_upgraded", "Single sign-on is off until all nodes are upgraded. Sign in with a local account."}
 	ErrGroupOverage = &Refusal{"group_overage", "You are in too many groups for the identity provider to list them. " +
 		"Ask an admin to send only the groups that are assigned to this application."}
 	// ErrProviderDown is also the error of a session or token whose user is due for a recheck that gets no answer.
 	ErrProviderDown = &Refusal{"provider_down", "The identity provider is unavailable, so your access cannot be confirmed. Try again later."}
 )
-
-// ready returns ErrNotUpgraded while a node would accept the sessions and tokens of external users without a recheck.
-func (x *external) ready(ctx context.Context) error {
-	upgraded, err := x.upgraded(ctx)
-	if err == nil && !upgraded {
-		return ErrNotUpgraded
-	}
-	return err
-}
 
 // issuerOf returns the issuer that is stored with the identities of a kind of provider; "" if that kind is off. All directories
 // have the same, because the IDs of entries are unique and the URL may change.
@@ -223,9 +210,6 @@ func (a *Accounts) signInByDirectory(r *http.Request, name, password string) (*L
 	ctx, by := r.Context(), visitor(r)
 	name, err := StoredName(name)
 	if err != nil {
-		return nil, "", err
-	}
-	if err := a.external.ready(ctx); err != nil {
 		return nil, "", err
 	}
 	known, err := a.Jobs.SignedInFrom(ctx, name, by.Address)

@@ -1,7 +1,6 @@
 package auth
 
 import (
-	"context"
 	"errors"
 	"log/slog"
 	"net/http"
@@ -31,7 +30,6 @@ type company struct {
 	jobs    *state.Jobs
 	log     *testlog.Log
 	elapsed atomic.Int64
-	old     bool // a node has an earlier release
 }
 
 func newCompany(t *testing.T) *company {
@@ -66,7 +64,7 @@ func (c *company) node() *Accounts {
 	key := []byte("key")
 	a := NewAccounts(c.jobs, func() []byte { return key }, func() string { return "cluster" }, slog.New(slog.NewTextHandler(c.log, nil)))
 	a.Clock = c.now
-	a.EnableSSO(c.config, func() (*job.Sealer, error) { return job.NewSealer(key) }, func(context.Context) (bool, error) { return !c.old, nil })
+	a.EnableSSO(c.config, func() (*job.Sealer, error) { return job.NewSealer(key) })
 	return a
 }
 

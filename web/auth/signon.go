@@ -30,9 +30,6 @@ type signOnFlow struct {
 // The provider must be configured; see SignOnLink.
 func (a *Accounts) BeginSignOn(w http.ResponseWriter, r *http.Request, target string) (page string, err error) {
 	x := &a.external
-	if err := x.ready(r.Context()); err != nil {
-		return "", err
-	}
 	sealer, err := x.sealer()
 	if err != nil {
 		return "", err
@@ -56,9 +53,6 @@ func (a *Accounts) BeginSignOn(w http.ResponseWriter, r *http.Request, target st
 // also with most errors.
 func (a *Accounts) FinishSignOn(w http.ResponseWriter, r *http.Request) (target string, err error) {
 	x, callback := &a.external, r.URL.Query()
-	if err := x.ready(r.Context()); err != nil {
-		return "", err
-	}
 	flow, found := a.flowOf(r)
 	if !found || subtle.ConstantTimeCompare([]byte(flow.State), []byte(callback.Get("state"))) != 1 {
 		return "", a.refused(r, sso.KindOIDC, "", ErrStaleFlow)

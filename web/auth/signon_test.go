@@ -370,17 +370,3 @@ func TestANodeWithoutTheProviderAcceptsNoneOfItsUsers(t *testing.T) {
 	o.must(without.recheckDue(t.Context()))
 	o.expect(o.a, ana, "ana operator")
 }
-
-func TestSingleSignOnIsOffUntilAllNodesAreUpgraded(t *testing.T) {
-	t.Parallel()
-	o := newOpenID(t)
-	cookie, callback := o.begin("1")
-	o.old = true
-	o.config.LDAP.URL = "ldap://never-asked.invalid"
-	a := o.node()
-	_, began := a.BeginSignOn(httptest.NewRecorder(), request("/"), "")
-	_, _, signedIn := a.SignIn(request("/"), "ana", "password")
-	if _, got := finish(a, callback, cookie); got != ErrNotUpgraded.Code || !errors.Is(began, ErrNotUpgraded) || !errors.Is(signedIn, ErrNotUpgraded) {
-		t.Errorf("the start: %v; the callback: %s; LDAP: %v", began, got, signedIn)
-	}
-}

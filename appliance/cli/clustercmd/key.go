@@ -3,7 +3,6 @@ package clustercmd
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -108,9 +107,6 @@ func (k *keyCommand) add(ctx context.Context) error {
 	if err := askKey(ctx, k, api.MethodKeyStatus, &r); err != nil {
 		return err
 	}
-	if r.Refusal != "" {
-		return errors.New(r.Refusal)
-	}
 	ring, err := k.ring(r.Active)
 	if err != nil {
 		return err
@@ -205,8 +201,6 @@ func nextKeyStep(r api.KeyReport, file string) string {
 		return "copy the latest key file to every node"
 	case len(r.Unreadable) > 0:
 		return (&api.KeyStatus{File: file, Unreadable: r.Unreadable}).Remedy()
-	case r.Refusal != "":
-		return r.Refusal
 	case r.Stale > 0, r.Active != r.Keys[len(r.Keys)-1], len(r.Keys) > 1 && !r.Resealed:
 		return "seikan cluster key reseal"
 	case len(r.Backups) > 0:

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"seikan/engine/foundation/release"
 )
 
 // releaseLiteral matches the releases of Seikan, but not those of database servers.
@@ -26,6 +28,22 @@ func TestFeaturesAreAskedForByName(t *testing.T) {
 			if compares || slices.ContainsFunc(operandsOf(node), isReleaseLiteral) {
 				t.Errorf("%s: declare a feature in engine/foundation/release/features.go, and ask for it by name", source.at(node))
 			}
+		}
+	}
+}
+
+func TestFeaturesOfAFinishedRollingUpgradeAreDeleted(t *testing.T) {
+	t.Parallel()
+	const path = "engine/foundation/release/rolling.go"
+	all := sources(t)
+	i := slices.IndexFunc(all, func(s source) bool { return s.path == path })
+	if i < 0 {
+		t.Fatalf("%s does not exist", path)
+	}
+	for node := range ast.Preorder(all[i].syntax) {
+		literal, ok := node.(*ast.BasicLit)
+		if ok && release.Feature(strings.Trim(literal.Value, `"`)).In(release.Previous) {
+			t.Errorf("%s: every node that may join a cluster has this feature; delete it, and the code for its absence", all[i].at(node))
 		}
 	}
 }

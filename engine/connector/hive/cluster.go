@@ -10,7 +10,6 @@ import (
 	"seikan/engine/connector/framework/file"
 	"seikan/engine/connector/framework/file/hadoop"
 	"seikan/engine/connector/hive/metastore"
-	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -48,9 +47,8 @@ func connectionOf(entry tables.Entry) *option.Values {
 
 func (known clusters) get(job plugin.Job, opts *option.Values) (_ *cluster, err error) {
 	c := &cluster{database: opts.String("database"), systems: map[string]file.System{}, settings: hadoop.Settings{
-		Options: opts, Guard: job.Guard, Site: map[string]string{}, BasicLogins: !job.Has(release.CloudLogins),
+		Options: opts, Guard: job.Guard, Site: map[string]string{},
 		Principal: opts.String("kerberos_principal"), Keytab: opts.String("kerberos_keytab_path"), Krb5: opts.String("krb5_path")}}
-	c.settings.WithoutClouds = !job.Has(release.CloudLocations)
 	c.native = job.NativeTypes
 	if err := job.Guard.Keytab(c.settings.Keytab); err != nil && c.settings.Keytab != "" {
 		return nil, opts.Problem("kerberos_keytab_path", "", "%v", err)

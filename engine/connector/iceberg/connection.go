@@ -13,8 +13,6 @@ import (
 	"seikan/engine/connector/hive/metastore"
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/fileio"
-	"seikan/engine/foundation/cloud/amazon"
-	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
@@ -54,9 +52,8 @@ func newConnection(job plugin.Job, opts *option.Values, unsafeCommits bool) (*co
 	if err := job.Guard.Path("open", opts.String("krb5_path")); err != nil && opts.Given("krb5_path") {
 		return nil, opts.Problem("krb5_path", "", "%v", err)
 	}
-	s := hadoop.Settings{Site: map[string]string{}, Guard: job.Guard, Options: opts, BasicLogins: !job.Has(release.CloudLogins),
+	s := hadoop.Settings{Site: map[string]string{}, Guard: job.Guard, Options: opts,
 		Principal: opts.String("kerberos_principal"), Keytab: opts.String("kerberos_keytab_path"), Krb5: opts.String("krb5_path")}
-	s.WithoutClouds = !job.Has(release.CloudLocations)
 	if err := s.ReadSites(opts.String(confPathKey)); err != nil {
 		return nil, opts.Problem(confPathKey, "", "%v", err)
 	}
@@ -70,9 +67,6 @@ func newConnection(job plugin.Job, opts *option.Values, unsafeCommits bool) (*co
 	config := catalog.Config{Properties: p, Files: fileio.New(s).With(p), HTTP: endpoint.NewClient(tlsConfig, endpoint.ConnectTimeout, endpoint.RequestTimeout),
 		Metastore: metastore.Config{Site: s.Site, Principal: s.Principal, Keytab: s.Keytab, Krb5: s.Krb5}, UnsafeCommits: unsafeCommits}
 	c := &connection{kind: config.Kind(), address: storage.Redact(config.Address())}
-	if config.IsSigned() && s.BasicLogins {
-		return nil, opts.Problem(catalogKey, "", "%v", amazon.ErrUpgrading)
-	}
 	if c.catalog, err = catalog.New(config); err != nil {
 		return nil, opts.Problem(catalogKey, "", "%v", err)
 	}

@@ -9,17 +9,12 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/aws"
 
 	"seikan/engine/foundation/cloud/amazon"
-	"seikan/engine/foundation/release"
-	"seikan/engine/plugin"
 )
 
 const iamMechanism = "AWS_MSK_IAM"
 
 // iam returns the login of Amazon MSK, with the options of its IAMLoginModule.
-func (c *connection) iam(job plugin.Job, module loginModule) (_ sasl.Mechanism, err error) {
-	if !job.Has(release.CloudLogins) {
-		return nil, c.config.problem("sasl.mechanism", "", "%v", amazon.ErrUpgrading)
-	}
+func (c *connection) iam(module loginModule) (_ sasl.Mechanism, err error) {
 	o := module.options
 	login := amazon.Login{Profile: o["awsprofilename"], Role: o["awsrolearn"], ExternalID: o["awsroleexternalid"], Region: o["awsstsregion"],
 		Access: o["awsroleaccesskeyid"], Secret: o["awsrolesecretaccesskey"], Token: o["awsrolesessiontoken"]}

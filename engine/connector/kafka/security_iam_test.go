@@ -48,7 +48,4 @@ func TestEachIAMLoginIsSignedWithCurrentCredentials(t *testing.T) {
 	permanently(t, c.failed(connecting, err), "advertised.test", "cloud.endpoints")
 	permanently(t, c.failed(connecting, kerr.SaslAuthenticationFailed), "the AWS role reader", "kafka-cluster:Connect")
 	permanently(t, c.failed(readTopic("t"), kerr.TopicAuthorizationFailed), "the AWS role reader", "kafka-cluster:ReadData")
-	if _, err := c.mechanism(plugin.Job{OldestRelease: "0.3.0"}); err == nil {
-		t.Error("a cluster with older nodes accepts the login")
-	}
 }

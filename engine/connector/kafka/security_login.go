@@ -43,7 +43,7 @@ func (c *connection) mechanism(job plugin.Job) (sasl.Mechanism, error) {
 	case "GSSAPI":
 		return c.kerberos(job, module)
 	case iamMechanism:
-		return c.iam(job, module)
+		return c.iam(module)
 	case "":
 		return nil, c.config.problem(key, "", "it must be given: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, GSSAPI or OAUTHBEARER")
 	}

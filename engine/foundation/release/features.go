@@ -6,12 +6,13 @@ type Feature string
 // In reports whether a release has the feature. "" has none.
 func (f Feature) In(release string) bool { return Includes(release, string(f)) }
 
+// The features in this file decide how a run reads or writes, so no release can delete them. A run keeps the features that it was
+// planned with until it is restored, and every release continues the runs of all earlier ones. rolling.go has the features that expire.
+
 // The features of 0.6.0.
 const (
 	// Feeds stores the feed of each job with a position, and its records in SQL targets. An older node would not keep them current.
 	Feeds Feature = "0.6.0"
-	// SpreadFiles lets the subtasks of a job with shared files use all nodes that see them. An older master would not find where it ran.
-	SpreadFiles Feature = "0.6.0"
 	// SettledCursors lets a Jdbc cursor remember the delivered rows above it. An older node cannot read such a cursor.
 	SettledCursors Feature = "0.6.0"
 	// ShortFloats writes a float to a column of doubles in its shortest form. An older node would add the other form.
@@ -28,18 +29,12 @@ const (
 	LaterOptions Feature = "0.6.0"
 	// SeaTunnelBehavior extends compatibility = seatunnel to rounding, compression, start offsets and save modes.
 	SeaTunnelBehavior Feature = "0.6.0"
-	// BuiltInAuthority lets a cluster issue the certificates of its nodes. An older node would be locked out.
-	BuiltInAuthority Feature = "0.6.0"
-	// UndoablePauses records in each job which bulk pause has paused it. An older node would forget that.
-	UndoablePauses Feature = "0.6.0"
 )
 
 // The features of 0.5.0.
 const (
 	// TargetRecords keeps a record of cutovers and loads in SQL targets.
 	TargetRecords Feature = "0.5.0"
-	// Handovers continues jobs from savepoints of SeaTunnel. An older node would start them over.
-	Handovers Feature = "0.5.0"
 	// ProvisionalCheckpoints saves the progress of batch jobs without checkpoint.interval.
 	ProvisionalCheckpoints Feature = "0.5.0"
 	// CopiedCursors keeps a copy of cursors and lists of delivered files in the state. An older node would not forget the copy.
@@ -50,25 +45,17 @@ const (
 	SurveyedTargets Feature = "0.5.0"
 	// QueryTableNames names the rows of a query after the table that it reads.
 	QueryTableNames Feature = "0.5.0"
-	// LaterTransformValues allows lists of paths in JsonPath, SourceTimestamp in Metadata, and the model provider ZHIPU.
-	LaterTransformValues Feature = "0.5.0"
 	// StampedFiles records in each position the version of the file, and saves the pieces of large files before a ledger names them.
 	StampedFiles Feature = "0.5.0"
 	// TableFolders refuses to use the folder of a Delta, Hudi, Iceberg or Paimon table as a plain one.
 	TableFolders Feature = "0.5.0"
-	// VerifiedCutovers compares values in every cutover, unless the user declines.
-	VerifiedCutovers Feature = "0.5.0"
-	// WatchedMirrors verifies a table of a new mirror after a change has found no row, and new saved mirrors on a schedule.
+	// WatchedMirrors verifies a table of a new mirror after a change has found no row.
 	WatchedMirrors Feature = "0.5.0"
 	// SeaTunnelForms lets an installation choose SeaTunnel's forms of values. Empty targets get Debezium's spellings, and the file
 	// options that SeaTunnel honors without their switch.
 	SeaTunnelForms Feature = "0.5.0"
-	// HostedConnectors runs connectors of SeaTunnel from their jars.
-	HostedConnectors Feature = "0.5.0"
 	// ExclusiveCopies publishes a large file with a fixed name by a copy inside the store. An older node would publish it again.
 	ExclusiveCopies Feature = "0.5.0"
-	// VoteHandovers gives the vote of a node that is drained or stops to a spare.
-	VoteHandovers Feature = "0.5.0"
 	// ReportedGaps reports what a new run skips by starting at the end. An older node would fail a strict job for that.
 	ReportedGaps Feature = "0.5.0"
 )
@@ -85,28 +72,15 @@ const (
 	SealedState Feature = "0.4.0"
 	// DeferredKeys builds the primary key of a new table after its load.
 	DeferredKeys Feature = "0.4.0"
-	// CloudLogins allows AWS profiles, roles and web identity, signed catalogs, and the IAM logins of MSK and RDS.
-	CloudLogins Feature = "0.4.0"
-	// XZFiles allows compress_codec = xz.
-	XZFiles Feature = "0.4.0"
 	// Pushdown lets sources leave out the columns and rows that a job does not need.
 	Pushdown Feature = "0.4.0"
-	// CloudLocations allows files and tables in Azure Blob Storage and Google Cloud Storage.
-	CloudLocations Feature = "0.4.0"
 	// UTCInstants marks the instants that a source shows as local times of UTC.
 	UTCInstants Feature = "0.4.0"
-	// Rebalancing moves streaming pipelines from full nodes to empty ones.
-	Rebalancing Feature = "0.4.0"
-	// AnnouncedRestarts lets streaming pipelines wait for a node that has announced its return.
-	AnnouncedRestarts Feature = "0.4.0"
 	// SkippedCheckpoints stores nothing for an unchanged checkpoint, and stores table definitions once.
 	SkippedCheckpoints Feature = "0.4.0"
-	// BoundedReplicas keeps the state and the history on a bounded number of nodes.
-	BoundedReplicas Feature = "0.4.0"
 )
 
-// The features of 0.3.0. A run that was planned without them outlasts upgrades, and must keep its defaults and encodings.
-// Also, a member that runs 0.3.0 still admits older nodes.
+// The features of 0.3.0.
 const (
 	// BulkUploads lets ClickHouse sinks stage rows in uploads.
 	BulkUploads Feature = "0.3.0"
@@ -116,8 +90,6 @@ const (
 	MappedDates Feature = "0.3.0"
 	// KeylessCapture follows the changes of tables without a primary key.
 	KeylessCapture Feature = "0.3.0"
-	// AvroAndChangeFiles allows Avro files, and files with changes.
-	AvroAndChangeFiles Feature = "0.3.0"
 	// FileForms lets file sinks choose the forms of values and of partition directories.
 	FileForms Feature = "0.3.0"
 	// ZonedInstants converts instants between the time zones of source and target.
@@ -150,8 +122,4 @@ const (
 	MemoryLimits Feature = "0.3.0"
 	// JobChanges brings the targets of a changed job up to date.
 	JobChanges Feature = "0.3.0"
-	// SingleSignOn ends the sessions and tokens of external users who have lost access.
-	SingleSignOn Feature = "0.3.0"
-	// KeyRotation lets nodes hold several cluster keys.
-	KeyRotation Feature = "0.3.0"
 )

@@ -1,5 +1,5 @@
 // Package release compares releases of Seikan, so that a cluster uses what a release adds only when all of its nodes run it.
-// Start with features.go. Other packages ask for a Feature by name instead of comparing releases.
+// Start with features.go and rolling.go. Other packages ask for a Feature by name instead of comparing releases.
 package release
 
 import (

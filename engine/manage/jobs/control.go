@@ -7,7 +7,6 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/failpoint"
-	"seikan/engine/foundation/release"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
@@ -49,13 +48,6 @@ func (s *Service) CutOver(ctx context.Context, jobID string, o state.CutoverOpti
 		return state.Cutover{}, submit.Conflict("%s", why)
 	}
 	o.Verify = o.Verify || o.ByDefault
-	if o.ByDefault && s.Cluster != nil {
-		oldest, err := s.Cluster.OldestRelease(ctx, nil)
-		if err != nil {
-			return state.Cutover{}, err
-		}
-		o.Verify = release.VerifiedCutovers.In(oldest)
-	}
 	return s.State.RequestCutover(ctx, jobID, o)
 }
 

@@ -9,15 +9,11 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/notekey"
-	"seikan/engine/foundation/release"
 	"seikan/engine/manage/handover"
 	"seikan/engine/manage/submit"
 	"seikan/engine/runtime/fault"
 	"seikan/storage"
 )
-
-var errHandoverWaits = submit.Conflict("a savepoint of SeaTunnel requires release %s on all nodes; finish the upgrade first",
-	string(release.Handovers))
 
 // HasSavepoint reports whether SeaTunnel has stored the state of a job.
 func (s *Service) HasSavepoint(ctx context.Context, id string) (found bool, err error) {
@@ -64,9 +60,6 @@ func (s *Service) readSavepoint(ctx context.Context, j *submit.Job, from storage
 	common, err := s.forNewRun(ctx, nil, nil)
 	if err != nil {
 		return "", err
-	}
-	if !common.Has(release.Handovers) {
-		return "", errHandoverWaits
 	}
 	if err := errors.Join(submit.CheckVariables(j.File, ""), submit.Unsupported(j.File, nil).Err()); err != nil {
 		return "", err

@@ -96,9 +96,6 @@ func (s *Service) PlanRun(ctx context.Context, row state.Job, log *slog.Logger) 
 	}
 	common.FindConnection = s.Cluster.ConnectionsOf(row.ID)
 	p, err := s.buildStored(ctx, row, file, common)
-	if err == nil && p.HandedOver && !p.Has(release.Handovers) {
-		return nil, errHandoverWaits
-	}
 	if err != nil || row.Status != state.Initializing {
 		return p, err
 	}

@@ -99,7 +99,7 @@ func (v *Service) approve(ctx context.Context, r Request, run state.Submit) (a a
 	if a.findings, err = p.weigh(o.Findings); err != nil {
 		return a, err
 	}
-	if fillsTargets := o.Compared && o.Upgraded; p.resumes() && !fillsTargets {
+	if p.resumes() && !o.Compared { // no run will fill the targets
 		if err := v.checkPosition(ctx, p, false); err != nil {
 			return a, err
 		}
@@ -112,8 +112,6 @@ func (v *Service) approve(ctx context.Context, r Request, run state.Submit) (a a
 		return a, err
 	}
 	switch {
-	case !o.Upgraded:
-		return a, checkOldNodes(o, r)
 	case p.newFile() || p.restarts():
 	case !o.Compared: // an earlier comparison is better than none
 		return a, nil
@@ -287,20 +285,6 @@ func (a approved) check(r Request) error {
 		if !slices.Contains(offered, id) {
 			offers := cmp.Or(strings.Join(offered, ", "), "nothing")
 			return submit.Invalid("delete: the change does not offer %.200q; it offers: %s", id, offers)
-		}
-	}
-	return nil
-}
-
-// checkOldNodes refuses a change that nodes of release 0.2.0 would not carry out.
-func checkOldNodes(o Outcome, r Request) error {
-	const remedy = "that requires release 0.3.0 on all nodes; upgrade them first"
-	if len(r.Delete) > 0 {
-		return submit.Conflict("the change deletes data, and %s", remedy)
-	}
-	for _, t := range o.Tables {
-		if t.KeepsState && t.Kind == change.CopiedAgain {
-			return submit.Conflict("table %s must be copied again, and %s", t.Table, remedy)
 		}
 	}
 	return nil

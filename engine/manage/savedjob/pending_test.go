@@ -70,23 +70,3 @@ func TestP13ADeletionBelongsToTheChangeOfItsTable(t *testing.T) {
 		}
 	}
 }
-
-func TestP13OldNodesGetNoChangeThatTheyWouldIgnore(t *testing.T) {
-	t.Parallel()
-	for name, c := range map[string]struct {
-		kind       change.Kind
-		keepsState bool
-		delete     []string
-		refused    bool
-	}{
-		"a new table":     {change.Added, true, nil, false},
-		"a full copy":     {change.CopiedAgain, false, nil, false},
-		"a reset cursor":  {change.CopiedAgain, true, nil, true},
-		"a dropped table": {change.Removed, false, []string{"table:t"}, true},
-	} {
-		o := Outcome{Tables: []TriedTable{{TableChange: change.TableChange{Kind: c.kind}, KeepsState: c.keepsState}}}
-		if err := checkOldNodes(o, Request{Delete: c.delete}); (err != nil) != c.refused {
-			t.Errorf("%s: %v", name, err)
-		}
-	}
-}

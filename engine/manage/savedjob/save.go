@@ -241,7 +241,7 @@ func (v *Service) edit(ctx context.Context, s *state.SavedJob, r Request, run st
 		return err
 	}
 	if old.Version == 0 && r.Settings.Verify == "" && run.Mode == streaming {
-		if err := v.verifyByDefault(ctx, s, run); err != nil {
+		if err := v.verifyByDefault(s, run); err != nil {
 			return err
 		}
 	}

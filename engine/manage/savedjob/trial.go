@@ -48,7 +48,7 @@ type Outcome struct {
 
 	Compared  bool         `json:"compared,omitempty"`
 	Streaming bool         `json:"streaming,omitempty"`
-	Upgraded  bool         `json:"upgraded,omitempty"` // all nodes carry out changes
+	Upgraded  bool         `json:"upgraded,omitempty"` // always set, for nodes of 0.5.0; it goes in 0.7.0
 	Tables    []TriedTable `json:"tables,omitempty"`
 	Digest    string       `json:"digest,omitempty"` // of both versions and the source's schema
 	Before    []byte       `json:"before,omitempty"` // see change.Approval
@@ -87,8 +87,7 @@ type Planner struct {
 	Blobs storage.Store
 	Build func(context.Context, state.Job) (*plan.Plan, error)
 
-	Upgraded bool // see Outcome
-	Unsaved  bool // the runs get no change.Approval
+	Unsaved bool // the runs get no change.Approval
 }
 
 const (
@@ -104,7 +103,7 @@ func (p Planner) Try(ctx context.Context, t Trial) (Outcome, error) {
 	ctx = state.WithCaller(ctx, t.Caller)
 	within, cancel := context.WithTimeout(ctx, PlanWithin)
 	defer cancel()
-	out := Outcome{Streaming: t.Job.Mode == streaming, Upgraded: p.Upgraded}
+	out := Outcome{Streaming: t.Job.Mode == streaming, Upgraded: true}
 	if out.Streaming && t.Last != nil { // the sources continue from its checkpoints
 		t.Job.ID = t.Last.ID
 	}

@@ -10,10 +10,8 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
-	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
-	"seikan/engine/jobfile/option"
 	"seikan/engine/manage/schedule"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -72,13 +70,12 @@ func (v *Service) verify(ctx context.Context, name string) error {
 }
 
 // verifyByDefault gives a new mirror a comparison each night, if its source and its targets can be read.
-func (v *Service) verifyByDefault(ctx context.Context, s *state.SavedJob, run state.Submit) error {
+func (v *Service) verifyByDefault(s *state.SavedJob, run state.Submit) error {
 	file, err := v.Open(rowOf(run))
 	if err != nil {
 		return err
 	}
-	feature := []option.Addition{{Key: "verify", Owner: "a saved job", Since: string(release.WatchedMirrors)}}
-	if isComparableMirror(file) && v.Admit(ctx, feature) == nil { // a cluster with an older node keeps its default
+	if isComparableMirror(file) {
 		s.Verify = nightly(s.Name)
 	}
 	return nil

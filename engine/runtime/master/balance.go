@@ -3,13 +3,10 @@ package master
 import (
 	"context"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/failpoint"
-	"seikan/engine/foundation/outage"
 )
 
 // balanceTimes set the pace of rebalancing.
@@ -140,8 +137,7 @@ func (b *Balance) destination(p state.Pipeline) Placement {
 type balancer struct {
 	*term
 	balance *Balance
-	loaded  bool        // balance has the moves of earlier masters
-	allowed atomic.Bool // the last answer of Cluster.MayRebalance
+	loaded  bool // balance has the moves of earlier masters
 }
 
 func newBalancer(t *term) *balancer {
@@ -157,20 +153,9 @@ func newBalancer(t *term) *balancer {
 // hurryGate is the gate with which a test shortens the waits of rebalancing, in a build with failpoints.
 const hurryGate = "hurry-rebalancing"
 
-// watch asks whether pipelines may be moved until ctx ends. The answer can take long while a node is offline.
-func (b *balancer) watch(ctx context.Context) error {
-	failures := outage.Log{To: b.cluster.Log, Tolerate: 10, What: "cannot tell whether pipelines may be rebalanced; retrying"}
-	for b.cluster.MayRebalance != nil && clock.Sleep(ctx, b.balance.times.stable/6) == nil {
-		allowed, err := b.cluster.MayRebalance(ctx)
-		failures.Note(ctx, err)
-		b.allowed.Store(allowed && err == nil)
-	}
-	return nil
-}
-
 // current returns Snapshot.Balance.
 func (b *balancer) current(ctx context.Context) (*Balance, error) {
-	if !b.allowed.Load() {
+	if b.cluster.MayRebalance == nil || !b.cluster.MayRebalance() {
 		return nil, nil
 	}
 	if b.loaded {

@@ -33,7 +33,7 @@ type Cluster struct {
 	// job.retry.times times. It may be nil.
 	Outlasts func(ctx context.Context, jobID string) (bool, error)
 	// MayRebalance reports whether running pipelines may be moved to balance the nodes. If it is nil, none is.
-	MayRebalance func(context.Context) (bool, error)
+	MayRebalance func() bool
 
 	// Leadership returns a check that a quorum still follows this node in its present term as Raft leader. After that term, the
 	// check fails with db.ErrNotLeader.
@@ -105,7 +105,6 @@ func (c *Cluster) Run(ctx context.Context) error {
 	group.Go(func() error { return l.counters.countFinals(inner) })
 	group.Go(func() error { return l.logStats(inner) })
 	group.Go(func() error { return l.watchDepartures(inner) })
-	group.Go(func() error { return l.balancer.watch(inner) })
 	group.Go(func() error { return l.reach.watch(inner) })
 	return group.Wait()
 }

@@ -51,9 +51,6 @@ type transform struct {
 }
 
 func open(_ context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Transform, error) {
-	if err := model.CheckProvider(job, opts); err != nil {
-		return nil, err
-	}
 	client, err := model.Open(model.Embeddings, opts, job.Log)
 	if err != nil {
 		return nil, err

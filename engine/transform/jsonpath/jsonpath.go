@@ -72,12 +72,12 @@ type target struct {
 	missing string // fail, skip or skipRow
 }
 
-func open(_ context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Transform, error) {
+func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Values) (plugin.Transform, error) {
 	t := &transform{}
 	var added []record.Column
 	docs := map[int]*document{}
 	for _, c := range opts.Objects("columns") {
-		all, err := extractions(job, c)
+		all, err := extractions(c)
 		if err != nil {
 			return nil, err
 		}
@@ -101,13 +101,10 @@ func open(_ context.Context, job plugin.Job, input *record.Schema, opts *option.
 type extraction struct{ path, name, typ string }
 
 // extractions returns what an entry of columns asks for.
-func extractions(job plugin.Job, c *option.Values) ([]extraction, error) {
+func extractions(c *option.Values) ([]extraction, error) {
 	var lists [3][]string
 	for i, key := range []string{"path", "dest_field", "dest_type"} {
-		var err error
-		if lists[i], err = oneOrSeveral(job, c, key); err != nil {
-			return nil, err
-		}
+		lists[i] = oneOrSeveral(c, key)
 		if len(lists[i]) != len(lists[0]) {
 			return nil, c.Problem(key, "a list with an element for each path", "it has %d values for %d paths", len(lists[i]), len(lists[0]))
 		}
@@ -123,11 +120,11 @@ func extractions(job plugin.Job, c *option.Values) ([]extraction, error) {
 }
 
 // oneOrSeveral returns the text of an option or, if it is a list, those of its elements.
-func oneOrSeveral(job plugin.Job, c *option.Values, key string) (texts []string, err error) {
+func oneOrSeveral(c *option.Values, key string) (texts []string) {
 	whole := c.String(key)
 	f := c.Raw().Lookup(key)
 	if f == nil || f.Value.Kind != conf.List {
-		return []string{whole}, nil
+		return []string{whole}
 	}
 	for _, item := range f.Value.Items {
 		text := item.Text
@@ -136,7 +133,7 @@ func oneOrSeveral(job plugin.Job, c *option.Values, key string) (texts []string,
 		}
 		texts = append(texts, text)
 	}
-	return texts, plugin.CheckLaterValue(job, c, key)
+	return texts
 }
 
 func newTarget(input *record.Schema, c *option.Values, e extraction, rowWay string, docs map[int]*document) (*target, error) {

@@ -60,9 +60,6 @@ type transform struct {
 }
 
 func open(_ context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Transform, error) {
-	if err := model.CheckProvider(job, opts); err != nil {
-		return nil, err
-	}
 	client, err := model.Open(model.Chat, opts, job.Log)
 	if err != nil {
 		return nil, err

@@ -81,9 +81,6 @@ func open(_ context.Context, job plugin.Job, input *record.Schema, opts *option.
 		case record.EventTime, record.Delay:
 			c.Type = record.Of(record.BigInt)
 		case "SourceTimestamp":
-			if err := plugin.CheckLaterValue(job, opts, "metadata_fields"); err != nil {
-				return nil, err
-			}
 			p.Key = record.EventTime
 			c.Type = record.Of(record.BigInt)
 		case "FileCreateTime":

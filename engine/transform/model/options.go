@@ -14,7 +14,6 @@ import (
 	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
-	"seikan/engine/plugin"
 	"seikan/engine/record/javacompat/jsonpath"
 )
 
@@ -119,14 +118,6 @@ func (c *Client) readRequestOptions(opts *option.Values) {
 		firstLimited: duration("model_retry_backoff_ms", firstLimited),
 		longest:      duration("model_retry_max_backoff_ms", maxPause),
 	}
-}
-
-// CheckProvider returns an error if a node of the cluster does not know the provider.
-func CheckProvider(job plugin.Job, opts *option.Values) error {
-	if opts.String("model_provider") != zhipu {
-		return nil
-	}
-	return plugin.CheckLaterValue(job, opts, "model_provider")
 }
 
 // Rules are the rules for Options.

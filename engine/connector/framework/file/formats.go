@@ -15,7 +15,6 @@ import (
 	"seikan/engine/format/parquet"
 	"seikan/engine/format/text"
 	"seikan/engine/format/xml"
-	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
@@ -43,23 +42,6 @@ func findFormat(name string) plugin.Format {
 		return nil // cannot happen: the option only allows known formats
 	}
 	return sinkFormats[i]
-}
-
-// checkRelease fails if the job may run on a node of a release that lacks the format or the codec.
-func checkRelease(job plugin.Job, opts *option.Values, format plugin.Format) error {
-	if opts.String(compress.OptionKey) == compress.XZ && !job.Has(release.XZFiles) {
-		return opts.Problem(compress.OptionKey, "", "xz files need release 0.4.0 on all nodes")
-	}
-	if job.Has(release.AvroAndChangeFiles) {
-		return nil
-	}
-	switch format.(type) {
-	case changeFormat:
-		return opts.Problem("file_format_type", "", "files with changes need release 0.3.0 on all nodes")
-	case avro.Format:
-		return opts.Problem("file_format_type", "", "avro files need release 0.3.0 on all nodes")
-	}
-	return nil
 }
 
 // lineFormats are compressed as a whole file. The other formats compress their content, or do not compress.

@@ -88,9 +88,6 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 			if err != nil {
 				return nil, err
 			}
-			if err := checkRelease(job, opts, s.format); err != nil {
-				return nil, err
-			}
 			s.native, s.upgraded = job.NativeTypes, job.Has(release.FileForms)
 			s.guardsTables = guardsTables(job, opts)
 			if err := s.checkOneTransaction(job); err != nil {

@@ -69,27 +69,19 @@ func TestEqualsInOldPartitionsIsReported(t *testing.T) {
 	})
 }
 
-func TestOlderNodesGetNeitherAvroNorTheSpellingOfHive(t *testing.T) {
+func TestARunOfAnEarlyReleaseDoesNotGetTheSpellingOfHive(t *testing.T) {
 	t.Parallel()
 	dir, task := t.TempDir(), plugintest.Task(t, 1)
 	job := plugin.Job{ID: "1", Log: task.Log, OldestRelease: "0.2.0"}
 	b := formattest.Batch(t, formattest.Schema(t, "id int", "v string"), "1|a=b")
 	defer b.Release()
 	sinks, _ := plugin.FindSink("localfile")
-	sources, _ := plugin.FindSource("localfile")
 	options := func(spec *option.Spec, text string) *option.Values {
 		opts, err := parse(t, spec, dir, `path = "$DIR/out", `+text)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return opts
-	}
-	_, ofSink := sinks.New(t.Context(), job, b.Schema, options(sinks.Spec, "file_format_type = avro"))
-	_, ofSource := sources.New(t.Context(), job, options(sources.Spec, "file_format_type = avro"))
-	for _, err := range []error{ofSink, ofSource} {
-		if err == nil || !strings.Contains(err.Error(), "need release 0.3.0 on all nodes") {
-			t.Errorf("avro: error %v", err)
-		}
 	}
 	s, err := sinks.New(t.Context(), job, b.Schema, options(sinks.Spec, `tmp_path = "$DIR/tmp", have_partition = true, partition_by = [v]`))
 	if err != nil {

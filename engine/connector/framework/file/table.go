@@ -56,9 +56,6 @@ type table struct {
 func (c Connector) newTable(ctx context.Context, run plugin.Job, opts *option.Values) (*table, error) {
 	t := &table{format: findFormat(opts.String("file_format_type")),
 		onlyNew: opts.String("discovery_mode") == discoverNew, onChange: opts.String("on_changed_file")}
-	if err := checkRelease(run, opts, t.format); err != nil {
-		return nil, err
-	}
 	if opts.String("discovery_mode") == discoverOnce && !run.Has(release.LaterOptions) {
 		return nil, opts.Problem("discovery_mode", "until then, use all", "%s needs release 0.6.0 on all nodes", discoverOnce)
 	}

@@ -42,7 +42,7 @@ func newREST(c Config, directory string) (Catalog, error) {
 		return nil, fmt.Errorf("uri: %w", err)
 	}
 	r := &rest{Config: c, root: strings.TrimRight(c.Properties["uri"], "/") + "/v1", directory: directory}
-	if !c.IsSigned() {
+	if !c.isSigned() {
 		return r, nil
 	}
 	if r.signer, err = newSigner(c.Properties, uri.Hostname()); err != nil {

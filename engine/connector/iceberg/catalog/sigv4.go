@@ -21,8 +21,8 @@ import (
 	"seikan/engine/plugin/endpoint"
 )
 
-// IsSigned reports whether the requests to the catalog have AWS signatures.
-func (c Config) IsSigned() bool {
+// isSigned reports whether the requests to the catalog have AWS signatures.
+func (c Config) isSigned() bool {
 	enabled := c.Properties.GetBool("rest.sigv4-enabled", false) || strings.EqualFold(c.Properties["rest.auth.type"], "sigv4")
 	return c.Kind() == glue || (c.Kind() == "rest" && enabled)
 }

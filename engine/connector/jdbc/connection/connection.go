@@ -17,7 +17,6 @@ import (
 	"seikan/engine/connector/jdbc/postgres"
 	"seikan/engine/connector/jdbc/sqlite"
 	"seikan/engine/foundation/advice"
-	"seikan/engine/foundation/cloud/amazon"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
@@ -95,7 +94,7 @@ func Parse(job plugin.Job, opts *option.Values, write bool) (Config, dialect.Dia
 	if c.Target != nil {
 		c.Target.OneListTable = !job.Has(release.Feeds)
 	}
-	if err := c.CheckLogin(job); err != nil {
+	if err := c.CheckLogin(); err != nil {
 		return c, nil, opts.Problem("url", "", "%v", err)
 	}
 	d, err := c.dialect(opts)
@@ -201,13 +200,10 @@ func (c *Config) Resolve() *jdbcurl.Error {
 	return target.ChooseLogin()
 }
 
-// CheckLogin refuses a login that some nodes of the job's cluster lack, or that would show the node's token to an SSH server.
-func (c Config) CheckLogin(job plugin.Job) error {
+// CheckLogin refuses a login that would show the node's token to an SSH server.
+func (c Config) CheckLogin() error {
 	if c.Target == nil || c.Target.IAM == nil {
 		return nil
-	}
-	if !job.Has(release.CloudLogins) {
-		return amazon.ErrUpgrading
 	}
 	return c.Tunnel.CheckForTokens()
 }

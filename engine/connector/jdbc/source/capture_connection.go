@@ -35,7 +35,7 @@ func CaptureConnection(job plugin.Job, o CaptureOptions) (*Connection, error) {
 	if c.Target == nil {
 		return nil, fmt.Errorf("no database at %q", c.Shown())
 	}
-	if err := c.CheckLogin(job); err != nil {
+	if err := c.CheckLogin(); err != nil {
 		return nil, err
 	}
 	d := connection.ServerDialect(c.Target)

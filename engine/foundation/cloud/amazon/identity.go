@@ -28,11 +28,8 @@ type Login struct {
 	OfStore bool
 }
 
-// ErrUpgrading refuses a login in a cluster that lacks release.CloudLogins.
-var ErrUpgrading = retry.Permanent(advice.Errorf("this way of logging in to AWS needs all nodes of the cluster to be upgraded"))
-
-// IsBasic reports whether a login names no profile, role or web identity.
-func (l Login) IsBasic() bool {
+// isBasic reports whether a login names no profile, role or web identity.
+func (l Login) isBasic() bool {
 	return l.Profile == "" && l.Role == "" && !slices.Contains(l.Sources, FromProfile) && !slices.Contains(l.Sources, FromWebIdentity)
 }
 
@@ -53,7 +50,7 @@ func New(l Login) (*Identity, error) {
 	if err := l.check(limits); err != nil {
 		return nil, err
 	}
-	if l.OfStore && l.IsBasic() && policy.AWSBasicChain {
+	if l.OfStore && l.isBasic() && policy.AWSBasicChain {
 		limits = cloud.Policy{}
 	}
 	return &Identity{cache: sharedCache(l), policy: limits}, nil

@@ -28,9 +28,6 @@ func (l Location) isAzure() bool { return slices.Contains(azure.Schemes, l.Schem
 
 // openCloud opens a location in Azure Blob Storage or Google Cloud Storage.
 func (s Settings) openCloud(ctx context.Context, l Location) (file.System, error) {
-	if s.WithoutClouds {
-		return nil, errors.New("locations in Azure and Google Cloud need release 0.4.0 on all nodes")
-	}
 	if l.isAzure() {
 		keys := azureKeys(l.Authority, s.Site)
 		config, values := azure.Parse(keys, "")

@@ -28,15 +28,6 @@ func TestSettingsOfAnAccountApplyOnlyToItAndAreSecret(t *testing.T) {
 	}
 }
 
-func TestCloudLocationsWaitForAllNodes(t *testing.T) {
-	for _, location := range []string{"gs://bucket/a", "abfss://box@acct.dfs.test/a"} {
-		_, err := Settings{WithoutClouds: true}.Open(t.Context(), ParseLocation(location))
-		if err == nil || !strings.Contains(err.Error(), "on all nodes") {
-			t.Errorf("%s: %v", location, err)
-		}
-	}
-}
-
 func TestAnExpiredVendedTokenLetsTheJobRestart(t *testing.T) {
 	for location, status := range map[string]int{"gs://bucket": http.StatusUnauthorized, "abfss://box@acct.dfs.test": http.StatusForbidden} {
 		server := blobs.Serve(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) })

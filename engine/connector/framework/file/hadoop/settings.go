@@ -28,12 +28,9 @@ type Settings struct {
 	Principal, Keytab, Krb5 string            // the caller checks that the job may read the files
 	Guard                   pathguard.Paths
 	Options                 *option.Values // the block at which a failed login is reported
-	BasicLogins             bool           // the cluster lacks release.CloudLogins
 	// Identity, unless it is nil, replaces the access key InPlaceOf of an S3 store, or the default chain if InPlaceOf is "".
 	Identity  *amazon.Identity
 	InPlaceOf string
-
-	WithoutClouds bool // the job may run on nodes that lack Azure and Google Cloud
 }
 
 // ReadSites adds the settings of a file, or of the *-site.xml files of a directory, to Site. It does nothing for "".
@@ -101,9 +98,6 @@ func (s Settings) Open(ctx context.Context, l Location) (file.System, error) {
 	config, values := s3.Parse(keys, "")
 	if err := errors.Join(values.Errors()...); err != nil {
 		return nil, err
-	}
-	if s.BasicLogins && !config.Login().IsBasic() {
-		return nil, amazon.ErrUpgrading
 	}
 	if config.Access == s.InPlaceOf && config.Role == "" && (len(config.Providers) == 0 || config.Providers[0] == amazon.FromKeys) {
 		config.Identity = s.Identity

@@ -53,10 +53,11 @@ func GCS(ctx context.Context, job plugin.Job, opts *option.Values, settings Sett
 	return New(store, c.Endpoint+"/"+c.Bucket, settings.names(others), job.Guard), nil
 }
 
-// CloudOptions puts options into the group of the connection, and makes a cluster refuse them until all nodes have the clouds.
+// CloudOptions puts options into the group of the connection, and records the release that added the clouds.
 func CloudOptions(options []option.Option) []option.Option {
 	for i := range options {
-		options[i].Group, options[i].Since = option.Connection, string(release.CloudLocations)
+		options[i].Group = option.Connection
+		options[i].Since = "0.4.0"
 	}
 	return options
 }

@@ -10,7 +10,6 @@ import (
 	"seikan/engine/connector/framework/file"
 	"seikan/engine/foundation/cloud/amazon"
 	"seikan/engine/foundation/lazyregexp"
-	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/storage"
@@ -98,9 +97,6 @@ func S3(
 				ignoreProperty(opts, others, key)
 			}
 		}
-	}
-	if !c.Login().IsBasic() && !job.Has(release.CloudLogins) {
-		return nil, amazon.ErrUpgrading
 	}
 	store, err := s3.Open(ctx, c)
 	if err != nil {
