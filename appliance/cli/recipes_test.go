@@ -34,7 +34,7 @@ func TestRecipes(t *testing.T) {
 		{"incremental.md", []string{"How a cursor works", "Load only new files"}},
 		{"types.md", []string{"Example", "Choose the type of a column"}},
 		{"jobs.md", []string{"Resume a failed run"}},
-		{"connections.md", []string{"Keep a password out of the job file"}},
+		{"connections.md", []string{"Keep a password or secret out of the job file"}},
 		{"schedules.md", []string{"Run a job every night, with an alert"}},
 		{"report.md", []string{"Compare source and target after a load"}},
 		{"rejected-rows.md", []string{"Skip bad rows"}},

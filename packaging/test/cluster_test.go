@@ -43,7 +43,7 @@ func commands(t *testing.T, path, heading string) []string {
 // The sections of the manual that tests follow in booted machines.
 const (
 	installPage    = root + "/web/docs/install.md"
-	installNode    = "## Install a node"
+	installNode    = "## Install a node as a systemd service"
 	clusterPage    = root + "/web/docs/cluster.md"
 	threeHosts     = "## Set up a cluster on three hosts"
 	addNode        = "### Add a node"

@@ -61,7 +61,7 @@ func TestLinksOfTheManualStayInTheConsole(t *testing.T) {
 func TestQuestionsLeadToTheirSection(t *testing.T) {
 	t.Parallel()
 	for question, want := range map[string]string{
-		"How do I install a node?":      "install#install-a-node",
+		"How do I install a node?":      "install#install-a-node-as-a-systemd-service",
 		"how do I restore":              "jobs#restore-a-job",
 		"怎么恢复作业":                        "jobs#restore-a-job",
 		"drain":                         "cluster#drain-a-node",
