@@ -19,7 +19,7 @@ function target(to: string | null): string {
 }
 
 /** The codes with which a node refuses a user of single sign-on. */
-const refusals = ['no_group', 'group_overage', 'name_taken', 'unusable_name', 'denied', 'stale', 'untrusted', 'not_upgraded', 'provider_down'] as const
+const refusals = ['no_group', 'group_overage', 'name_taken', 'unusable_name', 'denied', 'stale', 'untrusted', 'provider_down'] as const
 
 function isRefusal(code: string | undefined): code is (typeof refusals)[number] {
   return (refusals as readonly string[]).includes(code ?? '')

@@ -21,7 +21,6 @@ export default {
   refused_denied: 'The sign-in was canceled or denied at the identity provider.',
   refused_stale: 'The sign-in has expired, or began in another browser. Try again.',
   refused_untrusted: "The identity provider's response could not be verified. Try again, or ask an admin to check the node's log.",
-  refused_not_upgraded: 'Single sign-on is off until all nodes are upgraded. Sign in with a local account.',
   refused_provider_down: 'The identity provider is unavailable. Try again later, or sign in with a local account.',
   refused_failed: "The sign-in failed. Try again, or ask an admin to check the node's log.",
   expired: 'Your session has ended. Sign in to continue.',

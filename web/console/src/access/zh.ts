@@ -22,7 +22,6 @@ export default {
   refused_denied: '登录已在身份提供方处被取消或拒绝。',
   refused_stale: '此次登录已过期，或是在其他浏览器中发起的。请重试。',
   refused_untrusted: '无法验证身份提供方的响应。请重试，或联系管理员查看节点日志。',
-  refused_not_upgraded: '所有节点升级完成后才能使用单点登录。请使用本地账户登录。',
   refused_provider_down: '身份提供方暂时不可用。请稍后重试，或使用本地账户登录。',
   refused_failed: '登录失败。请重试，或联系管理员查看节点日志。',
   expired: '会话已过期，请重新登录。',
