@@ -19,6 +19,9 @@ const (
 	holdInterval = 250 * time.Millisecond
 )
 
+// maxRecentInAll is the part of maxRememberedInAll that maxRecentRows may take, so that the other tables can remember their ties.
+const maxRecentInAll = maxRememberedInAll / 5
+
 // advance finds the next cursor of a window.
 type advance struct {
 	prober
@@ -119,6 +122,9 @@ func (e *enumerator) settle(ctx context.Context, all []*advance) error {
 				if err := a.applyClock(ctx, activity.Now); err != nil {
 					return err
 				}
+				if err := a.findRecent(ctx, min(maxRecentRows, maxRecentInAll/len(all))); err != nil {
+					return err
+				}
 				a.facts.undated = slices.Clone(activity.Undated)
 			}
 			a.facts.activity = activity
@@ -169,6 +175,24 @@ func (a *advance) applyClock(ctx context.Context, now time.Time) (err error) {
 	a.facts.newest = slices.DeleteFunc(a.facts.newest, func(v *storedValue) bool { return isAfter(v, horizon) })
 	if hidesOthers := found == trailingRows && len(a.facts.newest) < found; hidesOthers || a.next.Step.Lowered {
 		a.facts.newest, _, err = a.newest(ctx, a.facts.low, a.facts.notation.valueAt(horizon), trailingRows)
+	}
+	return err
+}
+
+// findRecent sets settling.recentFrom if more than trailingRows may be in the future of their zone, but no more than limit.
+func (a *advance) findRecent(ctx context.Context, limit int) error {
+	f := &a.facts
+	past := f.scale.past(f.seen)
+	if f.scale != localTimes || !a.remembers || len(f.newest) < trailingRows || !isAfter(f.newest[trailingRows-1], past) {
+		return nil
+	}
+	from := f.advanceTo(f.notation.valueAt(past))
+	if movesBack := from.text() < f.low.text(); movesBack { // SQLite compares times as text, whatever their notations
+		from = f.low
+	}
+	tooMany, err := a.exceeds(ctx, bounds{From: from}, limit)
+	if err == nil && !tooMany {
+		f.recentFrom = from
 	}
 	return err
 }

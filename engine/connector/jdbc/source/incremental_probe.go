@@ -95,6 +95,18 @@ func (p prober) count(ctx context.Context, b bounds) (n int64, _ error) {
 	return n, err
 }
 
+// exceeds reports whether the job reads more than limit rows within bounds. Unlike count, it stops there.
+func (p prober) exceeds(ctx context.Context, b bounds, limit int) (bool, error) {
+	d := p.source.dialect
+	where, args := p.where(b, 1, p.pushed())
+	var rows int
+	err := dialect.EachRow(ctx, p.conn, d, d.First("SELECT 1 FROM "+p.table.from+where, int64(limit)+1), args, func([]driver.Value) bool {
+		rows++
+		return true
+	})
+	return rows > limit, err
+}
+
 func (p prober) value(ctx context.Context, statement string, args ...any) (driver.Value, error) {
 	return (&planner{dialect: p.source.dialect, conn: p.conn}).value(ctx, statement, args...)
 }

@@ -243,3 +243,17 @@ func TestANewColumnIsFilledOrReportedUntilItIs(t *testing.T) {
 	appended.expect(t, db, "", "column=state")
 	appended.expect(t, db, "", "column=state")
 }
+
+func TestManyRowsInTheNearFutureHideNoOther(t *testing.T) {
+	t.Parallel()
+	db := jdbctest.SQLiteFile(t, jdbctest.Series("t", "id INTEGER PRIMARY KEY, v TIMESTAMP", 3*trailingRows, "i, datetime('now', '+8 hours', i || ' seconds')")...)
+	keyed, appended := &earlier{overwrites: true}, &earlier{}
+	for _, job := range []*earlier{keyed, appended} {
+		job.run(t, db, "table_path = t, incremental_column = v", false)
+		job.finish()
+	}
+	jdbctest.Exec(t, db, "INSERT INTO t VALUES (0, datetime('now'))")
+	keyed.expect(t, db, "0 300", "") // the newest row may still change
+	appended.expect(t, db, "0", "")
+	appended.expect(t, db, "", "")
+}

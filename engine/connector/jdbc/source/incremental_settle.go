@@ -20,6 +20,8 @@ const (
 	defaultOverlap = 10 * time.Minute
 	// trailingRows is how far a cursor stays behind if the zone of its times is unknown, or the transactions of its IDs are hidden.
 	trailingRows = 100
+	// maxRecentRows is how far it stays behind instead if that reaches a time which is past in every zone. Each run reads those rows.
+	maxRecentRows = 10_000
 
 	// The offsets of time zones are multiples of zoneStep within these limits.
 	zoneStep    = 15 * time.Minute
@@ -78,6 +80,8 @@ type settling struct {
 	undated  []string // those of activity that were open at the time seen
 	// overlaps indicates that the job has said how late rows may be.
 	overlaps bool
+	// recentFrom is a local time that is past in every zone, or low. It is nil unless the cursor can remember all rows from there on.
+	recentFrom *storedValue
 }
 
 // settlement is how far a cursor advances. Each value is settling.low itself if the cursor stays.
@@ -180,12 +184,12 @@ func (s settling) advanceTo(v *storedValue) *storedValue {
 	return v
 }
 
-// lastBefore returns the greatest value that is not after a time, but is at most trailingRows behind. It is never nil.
+// lastBefore returns the greatest value that is not after a time, but is at most trailingRows behind, or else recentFrom. It is never nil.
 func (s settling) lastBefore(past time.Time) *storedValue {
 	if i := slices.IndexFunc(s.newest, func(v *storedValue) bool { return !isAfter(v, past) }); i >= 0 {
 		return s.newest[i]
 	}
-	return cmp.Or(s.trailing(), s.notation.valueAt(past))
+	return cmp.Or(s.recentFrom, s.trailing(), s.notation.valueAt(past))
 }
 
 // beforeTransactions returns how far a cursor may advance toward the newest time. held says that it cannot reach that time.
