@@ -45,6 +45,9 @@ func (e *enumerator) findCursors(ctx context.Context, log *slog.Logger) (all []*
 		if err := a.checkColumns(ctx); err != nil {
 			return nil, err
 		}
+		if err := a.checkNotations(ctx); err != nil {
+			return nil, err
+		}
 		if err := a.findNewest(ctx); err != nil {
 			return nil, err
 		}
@@ -56,6 +59,9 @@ func (e *enumerator) findCursors(ctx context.Context, log *slog.Logger) (all []*
 	room := maxRememberedInAll
 	for _, a := range all {
 		if err := a.chooseCursor(ctx, min(maxRemembered, room)); err != nil {
+			return nil, err
+		}
+		if err := a.noteNotations(ctx); err != nil {
 			return nil, err
 		}
 		room -= a.next.Rows.len()

@@ -35,6 +35,8 @@ type cursor struct {
 	Unfilled []string `json:"unfilled,omitempty"`
 	// Nulls is the number of delivered rows that still have a null in the column.
 	Nulls int64 `json:"nulls,omitempty"`
+	// Misordered has the rows below Value that are not older.
+	Misordered misordered `json:"misordered,omitzero"`
 	// Step concerns only the run that has claimed this cursor.
 	Step step `json:"step,omitzero"`
 

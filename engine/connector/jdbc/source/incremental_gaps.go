@@ -14,9 +14,10 @@ import (
 type gap string
 
 const (
-	futureCursor gap = "future"
-	restarted    gap = "restarted"
-	missedTies   gap = "ties"
+	futureCursor   gap = "future"
+	restarted      gap = "restarted"
+	missedTies     gap = "ties"
+	mixedNotations gap = "notations"
 )
 
 var startOver = advice.Define("empty the targets that only append, and %s, so that the next run copies everything",
@@ -25,6 +26,8 @@ var startOver = advice.Define("empty the targets that only append, and %s, so th
 var ifRestarted = advice.Define("if the values have restarted, %s", advice.Text(startOver))
 
 var tellRowsApart = advice.Define("use a target that upserts, or a column with fewer equal values and a key; then %s", advice.Text(startOver))
+
+var unifyNotations = advice.Define("store all times of the column in one notation, or use a target that upserts; then %s", advice.Text(startOver))
 
 // gaps has the difference of each gap.
 var gaps = map[gap]report.Difference{
@@ -39,6 +42,10 @@ var gaps = map[gap]report.Difference{
 	missedTies: {
 		Cause:  "rows were added with a value that an earlier run had read, and could not be told from the delivered ones",
 		Remedy: tellRowsApart,
+	},
+	mixedNotations: {
+		Cause:  "rows were written with a time in another notation, which SQLite sorts below the cursor, so they are not read",
+		Remedy: unifyNotations,
 	},
 }
 
