@@ -53,6 +53,11 @@ func (s *source) claim(ctx context.Context, task plugin.Task) (map[string]string
 	for _, t := range tables {
 		all = append(all, t.candidates(t.key(task.History), known)...)
 	}
+	for _, t := range tables {
+		if err := t.refuseUnpacked(task, all); err != nil {
+			return nil, err
+		}
+	}
 	if all, err = judge(ctx, task, all, compareWithin); err != nil {
 		return nil, err
 	}

@@ -57,3 +57,21 @@ func TestOnlyNewFiles(t *testing.T) {
 	expect(asDirectory, "e.zip/x.csv", "")
 	expect(asDirectory, "", "")
 }
+
+func TestAnArchiveThatWasDeliveredByItsEntriesIsNotAppendedAsAWhole(t *testing.T) {
+	t.Parallel()
+	const asWhole = asCSV + "archive_compress_codec = zip"
+	i := newInbox(t, asCSV+asDirectory)
+	put(t, i.dir, map[string]string{"a.zip": pack(t, "zip", [][2]string{{"d/x.csv", "1,a\n"}})})
+	i.expect("1|a")
+	i.options = asWhole
+	_, err := i.History.Run(t.Context(), i.source(), i.task)
+	wrong(t, err, "a.zip as a directory")
+
+	i.options = asCSV + asDirectory
+	i.expect("")
+	i.options = asWhole
+	i.rename("a.zip", ".a.zip")
+	put(t, i.dir, map[string]string{"b.zip": pack(t, "zip", [][2]string{{"d/x.csv", "2,b\n"}})})
+	i.expect("2|b")
+}
