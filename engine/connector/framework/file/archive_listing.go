@@ -25,6 +25,7 @@ const (
 // listWithArchives is list for a filter that reads archives as directories.
 func (f filter) listWithArchives(ctx context.Context, sys System, root string, out *listResult) error {
 	out.archives = &archives{System: sys, byPath: map[string]storedArchive{}}
+	out.escaped = map[string]string{}
 	info, inside, err := statUpTo(ctx, sys, root)
 	if err != nil {
 		return err
@@ -184,9 +185,12 @@ func (f filter) listEntries(ctx context.Context, info Info, root string, out *li
 	f.archives = noArchives
 	// list adds an entry to a result, if the entry is among those of root.
 	list := func(name string, size int64, unreadable error, to *listResult) error {
-		if f.dosNames {
-			name = dir.DOSName(name)
-		} else if dir.DOSName(name) != name {
+		switch decoded := dir.DOSName(name); {
+		case decoded == name:
+		case f.dosNames:
+			out.escaped[info.Path+"/"+decoded] = info.Path + "/" + name
+			name = decoded
+		default:
 			out.escapesDOS = true
 		}
 		e := Info{Path: info.Path + "/" + name, Size: size, ModTime: info.ModTime, Version: info.Version}

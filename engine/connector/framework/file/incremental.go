@@ -102,6 +102,9 @@ func (t *table) keyIn(scope, place string) func(Info) string {
 		root = place + strings.TrimPrefix(a.Absolute(root), t.bucket())
 	}
 	return func(f Info) string {
+		if escaped := t.found.escaped[f.Path]; escaped != "" && strings.HasPrefix(escaped, t.root) { // the key must not depend on dosNames
+			f.Path = escaped
+		}
 		if below, ok := strings.CutPrefix(f.Path, t.root); ok {
 			return prefix + root + "/" + printable(strings.TrimPrefix(below, "/"))
 		}

@@ -75,3 +75,16 @@ func TestAnArchiveThatWasDeliveredByItsEntriesIsNotAppendedAsAWhole(t *testing.T
 	put(t, i.dir, map[string]string{"b.zip": pack(t, "zip", [][2]string{{"d/x.csv", "2,b\n"}})})
 	i.expect("2|b")
 }
+
+func TestAnEntryIsDeliveredOnceUnderEitherOfItsNames(t *testing.T) {
+	t.Parallel()
+	const escaped, decoded = asCSV + asDirectory, asCSV + asDirectory + "archive_dos_names = true"
+	for first, then := range map[string]string{escaped: decoded, decoded: escaped} {
+		i := newInbox(t, first)
+		put(t, i.dir, map[string]string{"a.zip": pack(t, "zip", [][2]string{{"K\x94ln.csv", "1,a\n"}})})
+		i.expect("1|a")
+		i.options = then
+		i.expect("")
+		i.expectNoDifference()
+	}
+}

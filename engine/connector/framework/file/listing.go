@@ -34,6 +34,8 @@ type listResult struct {
 	candidates []Info    // files that may be archives, while the listing is incomplete
 	entries    omittedEntries
 	escapesDOS bool // an entry would have another name with dosNames
+
+	escaped map[string]string // by the path that dosNames gives an entry, the one that it has without
 }
 
 // somePaths counts paths, and keeps the first ones.
