@@ -72,7 +72,7 @@ func (s *source) claim(ctx context.Context, task plugin.Task) (map[string]string
 	if err := refuseChanged(all); err != nil {
 		return nil, err
 	}
-	if err := eachWithin(ctx, all, digestWithin, func(ctx context.Context, c *candidate) error { return c.leaveLastLine(ctx) }); err != nil {
+	if err := eachWithin(ctx, all, digestWithin, func(ctx context.Context, c *candidate) error { return c.leaveLastLine(ctx, task) }); err != nil {
 		return nil, err
 	}
 	for _, c := range all {

@@ -193,3 +193,26 @@ func TestAGrowingFileIsReadUpToItsLastLineEnd(t *testing.T) {
 	i.expect("2|bcdef")
 	i.expectCodes()
 }
+
+func TestAHalfWrittenLineWaitsForItsEnd(t *testing.T) {
+	t.Parallel()
+	i := newInbox(t, asCSV)
+	write := func(text string) { put(t, i.dir, map[string]string{"a": text}) } // with the present time
+	write("1,a\n")
+	i.expect("1|a")
+	write("1,a\n2,b\n3,c")
+	for _, want := range []string{"2|b", ""} {
+		i.expect(want)
+		i.expectCodes(report.InputSkipped)
+	}
+	write("1,a\n2,b\n3,cd\n")
+	i.expect("3|cd")
+	i.expectCodes()
+
+	write("1,a\n2,b\n3,cd\n4,e")
+	i.expect("")
+	i.expectCodes(report.InputSkipped)
+	i.send("1,a\n2,b\n3,cd\n4,e") // long ago
+	i.expect("4|e")
+	i.expectCodes()
+}

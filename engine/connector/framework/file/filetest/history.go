@@ -76,8 +76,8 @@ func changedFiles(t *testing.T, c Case) {
 		text string
 		rows []string
 	}{
-		{"id,name\n1,a\n", []string{"+I|1|a"}},
-		{"id,name\n1,a\n", nil},
+		{"id,name\n1,a", []string{"+I|1|a"}},
+		{"id,name\n1,a", nil},
 		{"id,name\n1,a\n2,b", []string{"+I|2|b"}},
 		{"id,name\n1,a\n2,b\n3,c\n", []string{"+I|3|c"}},
 	} {
