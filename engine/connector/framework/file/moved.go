@@ -14,7 +14,8 @@ import (
 )
 
 // A delivered file may come back under another name, as in the rotation of logs. Equal bytes alone do not prove that, because two
-// exports may have the same rows. The file must also have kept its time, or have a name that extends the old one.
+// exports may have the same rows. The file must also have kept its time, or have a name that extends the old one. A file from
+// outside the job's present path must have kept its time and moved with its folder, because other folders may have other targets.
 
 // listedHistory is a plugin.DeliveryHistory that tells its items and their versions, after a call of Known.
 type listedHistory interface {
@@ -26,6 +27,7 @@ type origin struct {
 	delivery
 	key, path string
 	isClaim   bool // the targets have an unknown part of the rows
+	isOutside bool // the job has read it with another path option
 	isTaken   bool // a candidate continues it
 }
 
@@ -51,12 +53,17 @@ func (t *table) originsOf(history plugin.DeliveryHistory, all []*candidate, clai
 		}
 		o := &origin{delivery: parseDelivery(text), key: key, isClaim: isClaim}
 		name, isOwn := t.pathOf(keyOf, key)
-		if !isOwn || o.size <= 0 || (isClaim && o.unchanged) {
+		if !isOwn && !isClaim {
+			name, o.isOutside = t.pathOutside(history, key)
+		}
+		if (!isOwn && !o.isOutside) || o.size <= 0 || (isClaim && o.unchanged) {
 			return
 		}
 		o.path = name
-		stem := stemOf(name)
-		out.byStem[stem] = append(out.byStem[stem], o)
+		if isOwn {
+			stem := stemOf(name)
+			out.byStem[stem] = append(out.byStem[stem], o)
+		}
 		if o.digest != 0 {
 			out.byContent[o.content] = append(out.byContent[o.content], o)
 		}
@@ -70,6 +77,14 @@ func (t *table) originsOf(history plugin.DeliveryHistory, all []*candidate, clai
 		}
 	}
 	return out
+}
+
+// pathOutside is pathOf for a file of the table below any root. Objects are left out, because a move gives them another time.
+func (t *table) pathOutside(history plugin.DeliveryHistory, key string) (name string, ok bool) {
+	table := t.schema.Table()
+	name, ok = strings.CutPrefix(key, history.Scope(table)+table+"|")
+	isQuoted := strings.HasSuffix(name, `"`) // see printable
+	return path.Clean(name), ok && !isQuoted && t.bucket() == ""
 }
 
 // stemOf returns a path without its extension.
@@ -144,7 +159,10 @@ func (t *table) findOrigin(ctx context.Context, c *candidate, from origins) (*or
 	for _, o := range slices.Concat(namesakes, from.byContent[c.next.content]) {
 		hasItsTime := o.hasSizeAndTime(c.file)
 		isProvable := !o.isClaim && !o.isTaken && o.digest != 0 && (hasItsTime || slices.Contains(namesakes, o))
-		if o.key == c.key || (isAlike && !isProvable) {
+		if o.key == c.key || ((isAlike || o.isOutside) && !isProvable) {
+			continue
+		}
+		if o.isOutside && !t.movedWithFolder(ctx, o, c) {
 			continue
 		}
 		next, err := t.continuation(ctx, o, c)
@@ -172,6 +190,16 @@ func (t *table) findOrigin(ctx context.Context, c *candidate, from origins) (*or
 	}
 	c.next.repeats = isAlike
 	return nil, nil
+}
+
+// movedWithFolder reports whether an origin had the relative path of a candidate, in a folder that is known to be gone.
+func (t *table) movedWithFolder(ctx context.Context, o *origin, c *candidate) bool {
+	folder, hasSameName := strings.CutSuffix(o.path, "/"+relative(t.root, c.file.Path))
+	if !hasSameName || folder == "" {
+		return false
+	}
+	_, err := t.sys.Stat(ctx, folder)
+	return errors.Is(err, fs.ErrNotExist)
 }
 
 // continuation is compare for an origin and a candidate, which it does not read if the digests tell.

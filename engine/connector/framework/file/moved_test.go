@@ -216,3 +216,31 @@ func TestAHalfWrittenLineWaitsForItsEnd(t *testing.T) {
 	i.expect("4|e")
 	i.expectCodes()
 }
+
+func TestTheFilesOfAMovedFolderAreNotDeliveredAgain(t *testing.T) {
+	t.Parallel()
+	i := newInbox(t, asCSV)
+	i.send("1,a\n")
+	i.expect("1|a")
+	moved := filepath.Join(t.TempDir(), "moved")
+	i.must(os.Rename(i.dir, moved))
+	i.dir = moved
+	put(t, i.dir, map[string]string{"b": "2,b\n"})
+	i.expect("2|b")
+	i.expectNoRead()
+	i.send("1,a\n3,c\n")
+	i.expect("3|c")
+
+	// The folder of another day may have the same rows.
+	i.must(os.RemoveAll(i.dir))
+	i.dir = t.TempDir()
+	i.send("1,a\n3,c\n")
+	i.expect("1|a 3|c")
+
+	// So may the folder of another stage.
+	next := t.TempDir()
+	i.must(os.Rename(filepath.Join(i.dir, "a"), filepath.Join(next, "a")))
+	i.dir = next
+	i.expect("1|a 3|c")
+	i.expectCodes()
+}
