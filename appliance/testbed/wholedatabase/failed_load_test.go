@@ -89,6 +89,25 @@ func TestALoadIsRefusedOnlyIfItWouldDoubleRows(t *testing.T) {
 	}
 }
 
+func TestALoadWithoutALedgerIsRecognizedUnderAnotherName(t *testing.T) {
+	t.Parallel()
+	d := newDatabase(t, "sqlite", fmt.Sprintf(checkedTable, ""))
+	url, _, _ := strings.Cut(d.url, "?")
+	state := t.TempDir()
+	load := func(code int, rows string, flags ...string) string {
+		t.Helper()
+		return seikan(t, state, code, append([]string{"copy", csvFile(t, "id,n\n"+rows), url + "/t", "--set", "is_exactly_once=false"}, flags...)...)
+	}
+	const corrected = "1,1\n2,1\n3,1\n4,1\n"
+	contains(t, load(1, "1,1\n2,1\n3,1\n4,-1\n", "--strict", "--set", "dirty.max-count=1"), "the copy has left")
+	contains(t, load(1, corrected), "nothing was written", "--yes")
+	load(0, "11,1\n")
+	d.expect(countIDs, "5 5")
+	d.run("DELETE FROM t WHERE id > 0")
+	load(0, corrected)
+	d.expect(countIDs, "5 5")
+}
+
 func TestARefusedBatchIsNotRepeatedWithoutRollback(t *testing.T) {
 	t.Parallel()
 	d := newDatabase(t, "mariadb", fmt.Sprintf(checkedTable, "ENGINE = MyISAM"))

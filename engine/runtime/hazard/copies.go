@@ -62,13 +62,19 @@ func (g *Guard) compareCopy(ctx context.Context, earlier state.Job, file *job.Fi
 	return run, nil
 }
 
-// earlierCopies returns the last finished copies into the target of a copy, the newest first. The name of a copy ends with its target.
-func (g *Guard) earlierCopies(ctx context.Context, name string) (copies []state.Job, _ error) {
+// lastCopies returns the last run of each of the last copies into the target of a copy. The name of a copy ends with its target.
+func (g *Guard) lastCopies(ctx context.Context, name string) ([]state.Job, error) {
 	last, err := g.Jobs.LastRunsBySuffix(ctx, name[max(0, strings.LastIndex(name, " to ")):])
+	return last[:min(len(last), comparedRuns)], err
+}
+
+// earlierCopies returns the last finished copies into the target of a copy, the newest first.
+func (g *Guard) earlierCopies(ctx context.Context, name string) (copies []state.Job, _ error) {
+	last, err := g.lastCopies(ctx, name)
 	if err != nil {
 		return nil, err
 	}
-	for _, named := range last[:min(len(last), comparedRuns)] {
+	for _, named := range last {
 		runs, err := g.lastRuns(ctx, named.Name, "")
 		if err != nil {
 			return nil, err

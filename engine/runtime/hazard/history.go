@@ -28,19 +28,8 @@ func (g *Guard) readHistory(ctx context.Context) (h history, err error) {
 		err = g.readCutover(ctx, &h, g.Name, g.File)
 		return h, err
 	}
-	for run, err := range g.Jobs.EachRun(ctx, g.Name, g.File) {
-		if err != nil {
-			return h, err
-		}
-		if run.ID != g.JobID {
-			h.runs = append(h.runs, run)
-		}
-		if run.Status == state.Finished {
-			break
-		}
-	}
-	if g.Intent.Follower == "" {
-		return h, nil
+	if h.runs, err = g.runsSinceFinished(ctx, g.Name, g.File); err != nil || g.Intent.Follower == "" {
+		return h, err
 	}
 	err = g.readCutover(ctx, &h, g.Intent.Follower, "")
 	hasStartedOver := func(run state.Job) bool { return run.Status == state.Finished && run.Submitted.After(h.cutOver) }
@@ -48,6 +37,22 @@ func (g *Guard) readHistory(ctx context.Context) (h history, err error) {
 		h.cutOver = time.Time{}
 	}
 	return h, err
+}
+
+// runsSinceFinished returns history.runs for the job with a name or file.
+func (g *Guard) runsSinceFinished(ctx context.Context, name, file string) (runs []state.Job, _ error) {
+	for run, err := range g.Jobs.EachRun(ctx, name, file) {
+		if err != nil {
+			return nil, err
+		}
+		if run.ID != g.JobID {
+			runs = append(runs, run)
+		}
+		if run.Status == state.Finished {
+			break
+		}
+	}
+	return runs, nil
 }
 
 // readCutover adds to a history the cutover with which the job with a name or file has ended, if it has.

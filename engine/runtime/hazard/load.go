@@ -138,30 +138,29 @@ func (g *Guard) isAtomic() bool {
 func (g *Guard) detectsKill() bool { return !g.load.note.Uncounted || g.load.target.RecordsLoads }
 
 // earlierLoads returns the loads since the job has last finished, and those of other jobs into the same tables.
-func (g *Guard) earlierLoads(ctx context.Context, t *target, past history, withNotes bool) (loads []earlierLoad, _ error) {
+func (g *Guard) earlierLoads(ctx context.Context, t *target, past history, withNotes bool) (loads []earlierLoad, err error) {
 	var lastFinished time.Time
+	if i := slices.IndexFunc(past.runs, func(run state.Job) bool { return run.Status == state.Finished }); i >= 0 {
+		lastFinished = past.runs[i].Finished
+	}
 	isRunning := map[string]bool{g.JobID: true}
 	for _, run := range past.runs {
-		if run.Status == state.Finished {
-			lastFinished = run.Finished
-			break
-		}
 		isRunning[run.ID] = !run.Status.Ended()
-		if !withNotes {
-			continue
+	}
+	if withNotes {
+		if loads, err = g.notedLoads(ctx, past.runs, g.sameJob()); err != nil {
+			return nil, err
 		}
-		text, err := g.Jobs.Notes(run.ID).Get(ctx, notekey.LeftRows())
-		earlier := earlierLoad{began: run.Submitted, isLocal: true}
-		if text != "" {
-			err = json.Unmarshal([]byte(text), &earlier.leftRows)
-		}
+	}
+	if withNotes && !t.RecordsLoads { // otherwise the target tells
+		others, err := g.loadsOfOtherFiles(ctx)
 		if err != nil {
-			return nil, fmt.Errorf("read the note of job %s: %w", run.ID, err)
+			return nil, err
 		}
-		earlier.JobID, earlier.SameJob = run.ID, g.sameJob()
-		if text != "" && !(earlier.Uncounted && isRunning[run.ID]) {
-			loads = append(loads, earlier)
+		if len(others) > 0 && !g.detectsKill() { // only their samples tell that they had this input
+			g.load.note.Sample = g.Intent.Load.Sample(ctx)
 		}
+		loads = append(loads, others...)
 	}
 	for _, record := range t.Loads {
 		earlier := earlierLoad{began: record.Began, record: &record, surveyor: t.group.Surveyor}
@@ -178,6 +177,54 @@ func (g *Guard) earlierLoads(ctx context.Context, t *target, past history, withN
 		default:
 			loads = append(loads, earlier)
 		}
+	}
+	return loads, nil
+}
+
+// notedLoads returns the loads that the state knows of among some runs, which are unfinished or the last finished one.
+func (g *Guard) notedLoads(ctx context.Context, runs []state.Job, sameJob string) (loads []earlierLoad, _ error) {
+	for _, run := range runs {
+		if run.Status == state.Finished {
+			break
+		}
+		text, err := g.Jobs.Notes(run.ID).Get(ctx, notekey.LeftRows())
+		earlier := earlierLoad{began: run.Submitted, isLocal: true}
+		if text != "" {
+			err = json.Unmarshal([]byte(text), &earlier.leftRows)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("read the note of job %s: %w", run.ID, err)
+		}
+		earlier.JobID, earlier.SameJob = run.ID, sameJob
+		if text != "" && !(earlier.Uncounted && !run.Status.Ended()) {
+			loads = append(loads, earlier)
+		}
+	}
+	return loads, nil
+}
+
+// loadsOfOtherFiles returns the unfinished loads into the same target under other names, because a corrected file often gets one.
+func (g *Guard) loadsOfOtherFiles(ctx context.Context) (loads []earlierLoad, _ error) {
+	if g.Jobs == nil || g.Name == "" {
+		return nil, nil
+	}
+	last, err := g.lastCopies(ctx, g.Name)
+	if err != nil {
+		return nil, err
+	}
+	for _, named := range last {
+		if named.Name == g.Name || named.Status == state.Finished {
+			continue
+		}
+		runs, err := g.runsSinceFinished(ctx, named.Name, "")
+		if err != nil {
+			return nil, err
+		}
+		noted, err := g.notedLoads(ctx, runs, "")
+		if err != nil {
+			return nil, err
+		}
+		loads = append(loads, noted...)
 	}
 	return loads, nil
 }
