@@ -28,6 +28,7 @@ type sheet struct {
 	name   string
 	hidden bool
 	open   func() (rowReader, error)
+	tall   func() (tallCells, error)
 
 	annotations func() (annotations, error)      // nil unless the workbook is an .xlsx file
 	spans       func(last int64) ([]span, error) // likewise

@@ -7,47 +7,56 @@ import (
 	"strings"
 )
 
-// span is a merged range within the row in which it begins.
+// span is a merged range.
 type span struct {
-	row      int64
-	from, to int // columns, both included
+	row, lastRow int64
+	from, to     int // columns, both included
 }
 
 // spans returns the ranges of a worksheet that merge several columns and begin in the rows up to last.
-func (b *xlsx) spans(part string, last int64) ([]span, error) {
+func (b *xlsx) spans(part string, last int64) (all []span, _ error) {
+	err := b.eachMerged(part, func(s span) {
+		if s.row <= last && s.to > s.from {
+			all = append(all, s)
+		}
+	})
+	return all, err
+}
+
+// eachMerged visits the merged ranges of a worksheet, which follow its rows.
+func (b *xlsx) eachMerged(part string, visit func(span)) error {
+	if found, err := b.mentions(part, "mergeCell"); !found {
+		return err
+	}
 	in, err := b.open(part)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer in.Close()
-	var all []span
 	for p := newParser(in); ; {
 		kind, err := p.next()
 		if err == io.EOF {
-			return all, nil
+			return nil
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
-		if kind != startTag || string(p.name) != "mergeCell" {
-			continue
-		}
-		for _, a := range p.attrs {
-			if s := spanOf(string(a.value)); string(a.name) == "ref" && s.row <= last && s.to > s.from {
-				all = append(all, s)
-			}
+		if kind == startTag && string(p.name) == "mergeCell" {
+			visit(spanOf(p.attribute("ref")))
 		}
 	}
 }
 
 // spanOf parses a range such as B1:D2. It returns the zero span for an invalid one, which merges nothing.
 func spanOf(ref string) span {
+	const letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 	first, last, _ := strings.Cut(ref, ":")
-	number, err := strconv.ParseInt(strings.TrimLeft(first, "ABCDEFGHIJKLMNOPQRSTUVWXYZ"), 10, 64)
+	number, err := strconv.ParseInt(strings.TrimLeft(first, letters), 10, 64)
 	if err != nil {
 		return span{}
 	}
-	return span{row: number, from: columnIndex([]byte(first)), to: columnIndex([]byte(last))}
+	lastRow, _ := strconv.ParseInt(strings.TrimLeft(last, letters), 10, 64) // a single cell has none
+	return span{row: number, lastRow: lastRow, from: columnIndex([]byte(first)), to: columnIndex([]byte(last))}
 }
 
 // coverage returns the argument of header.Join for the rows with some numbers. In a row with merged cells, these say how far a label

@@ -24,6 +24,7 @@ type scanner struct {
 	fixed   [][]byte           // values of columns that only the path of the file has
 	first   int64              // number of the first row that may have data
 	footer  footer
+	merged  filler
 	row     row
 	buf     []byte
 }
@@ -44,6 +45,9 @@ func newScanner(b *book, r *reading, l *layout, schema *record.Schema) (*scanner
 		s.row.wanted[l.fields[from]] = i
 	}
 	var err error
+	if s.merged.tall, err = l.sheet.tall(); err != nil {
+		return nil, advice.Errorf("sheet %s: %w", advice.Place(l.sheet.name), err)
+	}
 	s.rows, err = l.sheet.open()
 	return s, err
 }
@@ -62,8 +66,12 @@ func (s *scanner) Next() error {
 		if err == nil && s.footer.has(s.row.number) {
 			return io.EOF
 		}
-		if err != nil || (s.row.filled && s.row.number >= s.first) {
+		if err != nil {
 			return err
+		}
+		if s.row.filled && s.row.number >= s.first {
+			s.merged.fill(&s.row)
+			return nil
 		}
 	}
 }

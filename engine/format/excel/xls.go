@@ -27,15 +27,36 @@ func (b *book) xls(at io.ReaderAt, size int64) error {
 		b.addFormat(known, s.ID, s.Code)
 	}
 	for _, s := range w.Sheets {
-		b.sheets = append(b.sheets, sheet{name: s.Name, hidden: s.Hidden, open: func() (rowReader, error) {
-			cells, err := w.Cells(s)
-			if err != nil {
-				return nil, retry.Permanent(err)
-			}
-			return &sheetBIFF{w, cells}, nil
-		}})
+		x := xlsSheet{w, s}
+		b.sheets = append(b.sheets, sheet{name: s.Name, hidden: s.Hidden, open: x.open, tall: x.tallCells})
 	}
 	return nil
+}
+
+// xlsSheet is a sheet in an .xls file.
+type xlsSheet struct {
+	book  *biff.Book
+	sheet biff.Sheet
+}
+
+func (x xlsSheet) open() (rowReader, error) {
+	cells, err := x.book.Cells(x.sheet)
+	if err != nil {
+		return nil, retry.Permanent(err)
+	}
+	return &sheetBIFF{x.book, cells}, nil
+}
+
+func (x xlsSheet) tallCells() (tallCells, error) {
+	ranges, err := x.book.Merged(x.sheet)
+	if err != nil {
+		return nil, retry.Permanent(err)
+	}
+	found := tallCells{}
+	for _, r := range ranges {
+		found.add(place{int64(r.FirstRow) + 1, int(r.FirstColumn)}, int64(r.LastRow)+1)
+	}
+	return found, nil
 }
 
 // sheetBIFF is the rowReader of a sheet in an .xls file.

@@ -177,6 +177,7 @@ func (b *xlsx) workbook(part string) error {
 				hidden := s.State != "" && s.State != "visible"
 				b.sheets = append(b.sheets, sheet{name: s.Name, hidden: hidden,
 					open:        func() (rowReader, error) { return b.sheet(l.Target) },
+					tall:        func() (tallCells, error) { return b.tallCells(l.Target) },
 					spans:       func(last int64) ([]span, error) { return b.spans(l.Target, last) },
 					annotations: func() (annotations, error) { return b.annotations(l.Target) }})
 			}

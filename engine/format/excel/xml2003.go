@@ -55,7 +55,12 @@ func (b *book) xml2003(in io.ReaderAt, size int64) error {
 			inVisible = true
 		case "Worksheet":
 			n := len(b.sheets)
-			b.sheets = append(b.sheets, sheet{name: p.attribute("Name"), open: func() (rowReader, error) { return x.open(n) }})
+			b.sheets = append(b.sheets, sheet{name: p.attribute("Name"), open: func() (rowReader, error) { return x.open(n) },
+				tall: func() (tallCells, error) { return nil, nil }})
+		case "Cell":
+			if n := len(b.sheets) - 1; n >= 0 && p.attribute("MergeDown") != "" { // only such a sheet is read twice
+				b.sheets[n].tall = func() (tallCells, error) { return x.tallCells(n) }
+			}
 		}
 	}
 }
@@ -65,7 +70,7 @@ func (x *xml2003) parser() *parser {
 }
 
 // open goes to the rows of sheet n.
-func (x *xml2003) open(n int) (rowReader, error) {
+func (x *xml2003) open(n int) (*sheet2003, error) {
 	p := x.parser()
 	for {
 		kind, err := p.next()
@@ -81,6 +86,22 @@ func (x *xml2003) open(n int) (rowReader, error) {
 	}
 }
 
+// tallCells returns those of sheet n.
+func (x *xml2003) tallCells(n int) (tallCells, error) {
+	s, err := x.open(n)
+	if err != nil {
+		return nil, err
+	}
+	s.tall = tallCells{}
+	for r := new(row); err == nil; {
+		err = s.next(r)
+	}
+	if err != io.EOF {
+		return nil, err
+	}
+	return s.tall, nil
+}
+
 // sheet2003 is the rowReader of a sheet in an XML Spreadsheet 2003.
 type sheet2003 struct {
 	book   *xml2003
@@ -89,6 +110,8 @@ type sheet2003 struct {
 
 	table   int   // style of cells that have none, and whose row and column have none
 	columns []int // styles of the first columns, or -1
+
+	tall tallCells // collects them, unless it is nil
 }
 
 // Close implements rowReader.
@@ -202,6 +225,10 @@ func (s *sheet2003) row(r *row) error {
 			}
 			if column > maxColumns {
 				return damaged(fmt.Errorf("it has more than %d columns", maxColumns))
+			}
+			if s.tall != nil {
+				down, _ := textvalue.ParseInt([]byte(p.attribute("MergeDown"))) // an invalid number merges nothing
+				s.tall.add(place{r.number, int(column - 1)}, r.number+down)
 			}
 			c = r.at(int(column - 1))
 			switch {

@@ -129,6 +129,7 @@ const (
 	typeMulRK      = 0x00BD
 	typeRString    = 0x00D6
 	typeXF         = 0x00E0
+	typeMergeCells = 0x00E5
 	typeSST        = 0x00FC
 	typeLabelSST   = 0x00FD
 	typeNumber     = 0x0203

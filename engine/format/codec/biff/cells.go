@@ -43,32 +43,59 @@ func (b *Book) Text(c Cell) string {
 	return b.texts[c.value]
 }
 
-// Cells returns the cells of a sheet, row by row.
-func (b *Book) Cells(s Sheet) ([]Cell, error) {
+// each visits the records of a sheet.
+func (b *Book) each(s Sheet, visit func(*records) error) error {
 	r, err := b.at(s.offset)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	var cells []Cell
 	for depth := 0; ; {
 		if err := r.next(); err != nil {
-			return nil, cut(err)
+			return cut(err)
 		}
 		switch {
 		case r.kind == typeBOF:
 			depth++
 		case depth == 0:
-			return nil, fmt.Errorf("the workbook is damaged: sheet %s is not where the list of sheets says", s.Name)
+			return fmt.Errorf("the workbook is damaged: sheet %s is not where the list of sheets says", s.Name)
 		case r.kind == typeEOF:
 			depth--
 		case depth == 1: // deeper ones are charts inside the sheet
-			if cells, err = b.cells(cells, r); err != nil {
-				return nil, err
+			if err := visit(r); err != nil {
+				return err
 			}
 		}
 		if depth == 0 {
-			break
+			return nil
 		}
+	}
+}
+
+// Range is a rectangle of cells. Rows and columns count from 0.
+type Range struct{ FirstRow, LastRow, FirstColumn, LastColumn uint16 }
+
+// Merged returns the merged ranges of a sheet.
+func (b *Book) Merged(s Sheet) (all []Range, _ error) {
+	u16 := binary.LittleEndian.Uint16
+	err := b.each(s, func(r *records) error {
+		for at := 2; r.kind == typeMergeCells && at+8 <= len(r.data); at += 8 {
+			d := r.data[at:]
+			all = append(all, Range{u16(d), u16(d[2:]), u16(d[4:]), u16(d[6:])})
+		}
+		return nil
+	})
+	return all, err
+}
+
+// Cells returns the cells of a sheet, row by row.
+func (b *Book) Cells(s Sheet) ([]Cell, error) {
+	var cells []Cell
+	err := b.each(s, func(r *records) (err error) {
+		cells, err = b.cells(cells, r)
+		return err
+	})
+	if err != nil {
+		return nil, err
 	}
 	// Excel writes cells in order, others do not always. The last one counts if a cell comes twice.
 	order := func(a, b Cell) int { return cmp.Or(cmp.Compare(a.Row, b.Row), cmp.Compare(a.Column, b.Column)) }
