@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 )
@@ -18,22 +19,111 @@ type annotations struct {
 	links       map[string]string // the targets of links, by their bareLink
 }
 
-// annotations returns those of the worksheet in a part.
-func (b *xlsx) annotations(part string) (annotations, error) {
-	found := annotations{links: map[string]string{}}
-	if b.entry(relationsOf(part)) == nil {
-		return found, nil
+// addLink adds a link to a place at an address. Without an address, it only leads to other cells.
+func (a *annotations) addLink(address, place string) {
+	if address == "" || address[0] == '#' {
+		return
 	}
-	list, err := b.relations(part)
+	if place != "" {
+		address += "#" + place
+	}
+	if a.links == nil {
+		a.links = map[string]string{}
+	}
+	a.links[bareLink(address)] = address
+}
+
+var (
+	cellReference = lazyregexp.New(`^(.*!)?(\$?[A-Z]+\$?\d+|R[\d[\]-]*C[\d[\]-]*)$`)
+	quotedText    = lazyregexp.New(`^"([^"]|"")*"$`)
+)
+
+// addFormula adds the link of a formula that shows a label in place of its target, unless the target is the value of a cell.
+func (a *annotations) addFormula(formula string) {
+	_, arguments, isLink := strings.Cut(formula, "HYPERLINK(")
+	target, hasLabel := firstArgument(arguments)
+	switch {
+	case !isLink, !hasLabel, strings.HasPrefix(target, `"#`):
+	case quotedText.MatchString(target):
+		a.addLink(strings.ReplaceAll(target[1:len(target)-1], `""`, `"`), "")
+	case !cellReference.MatchString(target):
+		a.addLink(target, "")
+	}
+}
+
+// firstArgument returns that of a function if another one follows. text begins after the parenthesis.
+func firstArgument(text string) (argument string, isFollowed bool) {
+	depth, quoted := 0, false
+	for i := 0; i < len(text) && depth >= 0; i++ {
+		switch c := text[i]; {
+		case c == '"':
+			quoted = !quoted
+		case quoted:
+		case c == '(':
+			depth++
+		case c == ')':
+			depth--
+		case c == ',' && depth == 0:
+			return strings.TrimSpace(text[:i]), true
+		}
+	}
+	return "", false
+}
+
+// annotations returns those of the worksheet in a part.
+func (b *xlsx) annotations(part string) (found annotations, err error) {
+	var list []relation
+	if b.entry(relationsOf(part)) != nil {
+		if list, err = b.relations(part); err != nil {
+			return found, err
+		}
+	}
+	addresses := map[string]string{}
 	for _, r := range list {
 		switch path.Base(r.Type) {
 		case "comments", "threadedComment":
-			found.hasComments = true
+			return annotations{hasComments: true}, nil
 		case "hyperlink":
-			found.links[bareLink(r.Target)] = r.Target
+			addresses[r.ID] = r.Target
 		}
 	}
+	if len(addresses) == 0 {
+		if hasLinks, err := b.mentions(part, "HYPERLINK("); !hasLinks {
+			return found, err
+		}
+	}
+	err = b.addLinks(&found, part, addresses)
 	return found, err
+}
+
+// addLinks adds the links of a worksheet. addresses has the targets of its relationships.
+func (b *xlsx) addLinks(to *annotations, part string, addresses map[string]string) error {
+	in, err := b.open(part)
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	p := newParser(in)
+	for inFormula := false; ; {
+		kind, err := p.next()
+		if err == io.EOF {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		if kind == startTag && string(p.name) == "hyperlink" {
+			to.addLink(addresses[p.attribute("id")], p.attribute("location"))
+		}
+		if kind == charData && inFormula {
+			formula, err := p.appendChars(nil)
+			if err != nil {
+				return err
+			}
+			to.addFormula(string(formula))
+		}
+		inFormula = kind == startTag && string(p.name) == "f"
+	}
 }
 
 // bareLink returns an address without what a spreadsheet adds when it makes a link of a cell's text.
@@ -49,9 +139,6 @@ func bareLink(address string) string {
 
 // unreadAnnotation describes an annotation of a sheet whose content no cell shows. It returns "" if there is none.
 func (b *book) unreadAnnotation(from *sheet) (string, error) {
-	if from.annotations == nil {
-		return "", nil
-	}
 	found, err := from.annotations()
 	if err != nil {
 		return "", err

@@ -30,8 +30,8 @@ type sheet struct {
 	open   func() (rowReader, error)
 	tall   func() (tallCells, error)
 
-	annotations func() (annotations, error)      // nil unless the workbook is an .xlsx file
-	spans       func(last int64) ([]span, error) // likewise
+	annotations func() (annotations, error)
+	spans       func(last int64) ([]span, error) // nil unless the workbook is an .xlsx file
 }
 
 // rowReader reads the rows of a sheet.

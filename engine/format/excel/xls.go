@@ -28,7 +28,7 @@ func (b *book) xls(at io.ReaderAt, size int64) error {
 	}
 	for _, s := range w.Sheets {
 		x := xlsSheet{w, s}
-		b.sheets = append(b.sheets, sheet{name: s.Name, hidden: s.Hidden, open: x.open, tall: x.tallCells})
+		b.sheets = append(b.sheets, sheet{name: s.Name, hidden: s.Hidden, open: x.open, tall: x.tallCells, annotations: x.annotations})
 	}
 	return nil
 }
@@ -55,6 +55,18 @@ func (x xlsSheet) tallCells() (tallCells, error) {
 	found := tallCells{}
 	for _, r := range ranges {
 		found.add(place{int64(r.FirstRow) + 1, int(r.FirstColumn)}, int64(r.LastRow)+1)
+	}
+	return found, nil
+}
+
+func (x xlsSheet) annotations() (found annotations, _ error) {
+	hasComments, links, err := x.book.Annotations(x.sheet)
+	if err != nil {
+		return found, retry.Permanent(err)
+	}
+	found.hasComments = hasComments
+	for _, l := range links {
+		found.addLink(l.Address, l.Place)
 	}
 	return found, nil
 }

@@ -3,6 +3,7 @@ package excel
 import (
 	"fmt"
 	"io"
+	"maps"
 
 	"seikan/engine/format/numfmt"
 	"seikan/engine/record/textvalue"
@@ -21,6 +22,7 @@ func (b *book) xml2003(in io.ReaderAt, size int64) error {
 	x := &xml2003{in, size, map[string]int{}}
 	p := x.parser()
 	known := map[string]*numfmt.Format{}
+	annotated := new(annotations) // of the last sheet
 	for inVisible := false; ; {
 		kind, err := p.next()
 		if err == io.EOF {
@@ -55,9 +57,16 @@ func (b *book) xml2003(in io.ReaderAt, size int64) error {
 			inVisible = true
 		case "Worksheet":
 			n := len(b.sheets)
+			own := new(annotations)
+			annotated = own
 			b.sheets = append(b.sheets, sheet{name: p.attribute("Name"), open: func() (rowReader, error) { return x.open(n) },
-				tall: func() (tallCells, error) { return nil, nil }})
+				tall:        func() (tallCells, error) { return nil, nil },
+				annotations: func() (annotations, error) { return annotations{own.hasComments, maps.Clone(own.links)}, nil }})
+		case "Comment":
+			annotated.hasComments = true
 		case "Cell":
+			annotated.addLink(p.attribute("HRef"), "")
+			annotated.addFormula(p.attribute("Formula"))
 			if n := len(b.sheets) - 1; n >= 0 && p.attribute("MergeDown") != "" { // only such a sheet is read twice
 				b.sheets[n].tall = func() (tallCells, error) { return x.tallCells(n) }
 			}

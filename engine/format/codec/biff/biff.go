@@ -121,6 +121,7 @@ func (b *Book) find(in io.ReaderAt) error {
 const (
 	typeFormula    = 0x0006
 	typeEOF        = 0x000A
+	typeNote       = 0x001C
 	typeDateMode   = 0x0022
 	typeFilePass   = 0x002F
 	typeContinue   = 0x003C
@@ -132,6 +133,7 @@ const (
 	typeMergeCells = 0x00E5
 	typeSST        = 0x00FC
 	typeLabelSST   = 0x00FD
+	typeHLink      = 0x01B8
 	typeNumber     = 0x0203
 	typeLabel      = 0x0204
 	typeBoolErr    = 0x0205
