@@ -140,6 +140,7 @@ type reader struct {
 	lacksSum bool   // reading has resumed at a position without one
 	last     []byte // start of the last row
 	release  func() // of the reservation for a long row, or nil
+	comments comments
 }
 
 // scan finds the next rows. It returns their length in bytes, or false at the end.
@@ -264,6 +265,7 @@ func (r *reader) Next(ctx context.Context) (*record.Batch, error) {
 
 // end checks all rows of the file, or of its first piece.
 func (r *reader) end() error {
+	r.reportComments()
 	if s, ok := r.layout.Scanner.(Splitter); ok && r.source.Fields != nil && r.layout.Width > 1 && len(r.last) > 0 && isTotal(r.last, s) {
 		r.source.warned.Warn(r.task.Log, "total", totalsAsData,
 			"file", r.file.Name(), "row", conceal.Value(r.last))
@@ -303,7 +305,11 @@ func (r *reader) convert(ctx context.Context, data []byte) error {
 		r.findHeaders(data)
 		r.grid.rejectValues(r.layout.Unnamed)
 	}
-	for _, row := range r.add(data) {
+	rejected := r.add(data)
+	if r.layout.isCSV() {
+		r.comments.count(r.grid, data)
+	}
+	for _, row := range rejected {
 		if r.grid.failed[row].err == errHeader {
 			r.source.warned.Warn(r.task.Log, "again", "the header appears again between the rows, as in concatenated files; it is not read as data", "file", r.file.Name())
 		} else if err := r.reject(ctx, row, data); err != nil {
