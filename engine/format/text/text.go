@@ -70,7 +70,8 @@ func (f Format) Writing(opts *option.Values, schema *record.Schema) (plugin.File
 		w.Header = []byte(strings.Join(schema.Names(), delim))
 	}
 	w.Bind = func(b *record.Batch) delimited.RowPrinter { return Printer(b, delim, values) }
-	w.Losses = append(w.Losses, separator(delim), separator(w.RowDelimiter), emptyStrings)
+	w.Losses = append(w.Losses, separator(delim), printedSeparator(delim, values), separator(w.RowDelimiter),
+		printedSeparator(w.RowDelimiter, values), emptyStrings)
 	return w, nil
 }
 
@@ -85,15 +86,50 @@ func Printer(b *record.Batch, delim string, o textvalue.Options) delimited.RowPr
 
 // separator finds the strings that have a delimiter, where readers will cut them.
 func separator(delim string) delimited.Loss {
-	cause := fmt.Sprintf("a string has the delimiter %q, where readers will split it, because the format text cannot escape it", delim)
+	d := splitValues(delim)
 	return func(_ record.Type, values arrow.Array) report.Difference {
 		texts, ok := values.(*array.String)
 		if !ok || delim == "" || !bytes.Contains(texts.ValueBytes(), []byte(delim)) {
 			return report.Difference{}
 		}
-		n := delimited.CountValues(texts, func(row int) bool { return strings.Contains(texts.Value(row), delim) })
-		return report.Difference{Code: report.ValuesChanged, Count: n, Cause: cause, Remedy: "use csv, or another delimiter"}
+		found := d
+		found.Count = delimited.CountValues(texts, func(row int) bool { return strings.Contains(texts.Value(row), delim) })
+		return found
 	}
+}
+
+// printedSeparator is separator for the other types, such as the elements of an array, or a timestamp between spaces.
+func printedSeparator(delim string, o textvalue.Options) delimited.Loss {
+	d := splitValues(delim)
+	wanted := []byte(delim)
+	mayBeInNumbers := strings.Trim(delim, "+-.0123456789E") == ""
+	return func(t record.Type, values arrow.Array) report.Difference {
+		if delim == "" || t.Kind == record.String || values.NullN() == values.Len() || (t.Kind.Numeric() && !mayBeInNumbers) {
+			return report.Difference{}
+		}
+		print := textvalue.Bind(t, o, values)
+		var text []byte
+		hasDelimiter := func(row int) bool {
+			text = print(text[:0], row)
+			return bytes.Contains(text, wanted)
+		}
+		first := 0
+		for values.IsNull(first) {
+			first++
+		}
+		if t.Kind.Temporal() && !mayBeInNumbers && !hasDelimiter(first) { // all have the same punctuation
+			return report.Difference{}
+		}
+		found := d
+		found.Count = delimited.CountValues(values, hasDelimiter)
+		return found
+	}
+}
+
+// splitValues returns the difference for values that have a delimiter.
+func splitValues(delim string) report.Difference {
+	cause := fmt.Sprintf("a string has the delimiter %q, where readers will split it, because the format text cannot escape it", delim)
+	return report.Difference{Code: report.ValuesChanged, Cause: cause, Remedy: "use csv, or another delimiter"}
 }
 
 // emptyStrings finds the strings that are written like null.

@@ -225,3 +225,25 @@ func TestTextsWithDelimitersAreNoticed(t *testing.T) {
 		}
 	}
 }
+
+func TestOtherValuesWithDelimitersAreNoticed(t *testing.T) {
+	t.Parallel()
+	s := formattest.Schema(t, "list array<string>", "raw bytes", "at timestamp", "n double")
+	const row = `{"list":["ash\nelm"],"raw":"fA==","at":"2024-12-31T01:02:03","n":1.5}`
+	for delim, want := range map[string]string{",": "list", "|": "raw list", " ": "at list", ".": "n list"} {
+		w, err := Format{}.Writing(formattest.Options(t, Format{}.WriteOptions(), fmt.Sprintf("field_delimiter = %q", delim)), s)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, losses := w.(plugin.RowChecker).Check(batch(t, s, "["+row+",{}]"))
+		var columns []string
+		for _, d := range losses {
+			if d.Count == 1 {
+				columns = append(columns, d.Column)
+			}
+		}
+		if got := strings.Join(columns, " "); got != want {
+			t.Errorf("%q: %+v, want the columns %s", delim, losses, want)
+		}
+	}
+}
