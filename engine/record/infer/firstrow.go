@@ -135,7 +135,8 @@ func MayBeHeader(rows [][]string, named bool) bool {
 		return roleOf(rows[first], rows[first+1:]) == doubtfulRow
 	}
 	e := weigh(rows[first], rows[first+1:])
-	return e.numbers+e.alike+e.unclear == 0 && e.heading+e.unlike > 1
+	isLoneUnit := e.heading == 1 && filled(rows[first]) == 1 && !isFilled(rows[first], 0)
+	return isLoneUnit || (e.numbers+e.alike+e.unclear == 0 && e.heading+e.unlike > 1)
 }
 
 // usualNames are names of columns that are seldom values.

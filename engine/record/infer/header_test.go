@@ -77,6 +77,7 @@ func TestNoHeaderIsLost(t *testing.T) {
 		"Who,Pear,Why/Ann,Pear,x/Bob,,y/Eve,Pear,z":              "Who,Pear,Why",
 		"Ann,2000/Bob,1500/Eve,3100":                             doubt,
 		"time,temp/s,K/1,280/2,281":                              doubt,
+		"name,weight/,kg/Ann,61/Bob,80":                          doubt,
 		"Ann,2021/Bob,1987":                                      data,
 		"Ann,2024-01-01/Bob,2024-02-01":                          data,
 		"1,Ann,2000/2,Bob,500":                                   data,
