@@ -2,7 +2,6 @@ package oss
 
 import (
 	"context"
-	"strings"
 
 	sdk "github.com/aliyun/alibabacloud-oss-go-sdk-v2/oss"
 
@@ -60,8 +59,8 @@ func (s *Store) listPage(ctx context.Context, request *sdk.ListObjectsV2Request)
 	if err != nil {
 		return nil, err
 	}
-	isBlank := out.Name == nil && !out.IsTruncated && len(out.Contents)+len(out.CommonPrefixes) == 0
-	if isBlank && strings.Contains(out.Headers.Get("Content-Type"), "html") {
+	isEmpty := !out.IsTruncated && len(out.Contents)+len(out.CommonPrefixes) == 0
+	if isEmpty && out.Name == nil && out.EncodingType == nil {
 		return nil, errForeign // the SDK reads a web page as an empty listing
 	}
 	return out, nil

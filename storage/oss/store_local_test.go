@@ -32,6 +32,21 @@ func TestWrongResponsesAreRejected(t *testing.T) {
 	})
 }
 
+func TestAPageOfAnyTypeIsNoListing(t *testing.T) {
+	t.Parallel()
+	for kind, page := range map[string]string{"application/xml": "<status>ok</status>", "text/plain": "<p>Please log in</p>", "image/gif": ""} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Type", kind)
+			fmt.Fprint(w, page)
+		}))
+		defer server.Close()
+		s := openAt(t, map[string]string{keyBucket: "bucket", keyEndpoint: server.URL, keyAccess: "a", keySecret: "s", keyRegion: "r"}, "")
+		if listed, err := s.List(storagetest.Impatient(t.Context()), "", "", 1); err == nil {
+			t.Errorf("a page of type %s is read as the listing %v", kind, listed)
+		}
+	}
+}
+
 func TestAListingWithoutXMLIsNotRepeated(t *testing.T) {
 	t.Parallel()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") }))
