@@ -54,6 +54,13 @@ func (d dialect) RoundTrip(original *http.Request) (*http.Response, error) {
 		d.login.tokens.Refused(r)
 		return nil, errors.Join(refusedToken{}, response.Body.Close())
 	}
+	isRead := r.Method == http.MethodGet || r.Method == http.MethodHead
+	if isRead && isTranscoded(response) && r.Header.Get("Accept-Encoding") != "gzip" {
+		_ = response.Body.Close() // it is not read
+		again := original.Clone(original.Context())
+		again.Header.Set("Accept-Encoding", "gzip") // Google then serves the stored bytes, with their size and in ranges
+		return d.RoundTrip(again)
+	}
 	if r.Method == http.MethodGet && isTranscoded(response) {
 		return nil, errors.Join(errTranscoded, response.Body.Close())
 	}

@@ -5,11 +5,13 @@ package gcs
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"seikan/appliance/testbed/blobs"
 	"seikan/appliance/testbed/seeds"
@@ -79,6 +81,33 @@ func TestLoginsOutlastABusyTokenService(t *testing.T) {
 		g.Tokens.Fail(0, 429, 503)
 		_, err := connect(t, keyless(g), KeyFile, file).Put(t.Context(), "a", strings.NewReader("a"))
 		must(t, err)
+	}
+}
+
+func TestACompressedObjectIsReadAsItIsStored(t *testing.T) {
+	t.Parallel()
+	server := blobs.Serve(t, func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("X-Goog-Stored-Content-Encoding", "gzip")
+		if r.Header.Get("Accept-Encoding") != "gzip" {
+			w.(http.Flusher).Flush() // which leaves out the length
+			fmt.Fprint(w, "decompressed text")
+			return
+		}
+		w.Header().Set("Content-Encoding", "gzip")
+		if r.Method == http.MethodHead { // ServeContent omits the length of what is encoded
+			w.Header().Set("Content-Length", "12")
+		}
+		http.ServeContent(w, r, "", time.Time{}, strings.NewReader("stored bytes"))
+	})
+	s := connect(t, map[string]string{KeyBucket: "b", KeyEndpoint: server, KeyToken: "t"})
+	if info, err := s.Stat(t.Context(), "a"); err != nil || info.Size != int64(len("stored bytes")) {
+		t.Errorf("%+v, %v", info, err)
+	}
+	r, err := s.Get(t.Context(), "a", 7, 5)
+	must(t, err)
+	defer r.Close()
+	if got, err := io.ReadAll(r); err != nil || string(got) != "bytes" {
+		t.Errorf("%q, %v", got, err)
 	}
 }
 
