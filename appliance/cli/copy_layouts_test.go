@@ -57,7 +57,7 @@ func TestCopyRejectsWhatDoesNotFitALayout(t *testing.T) {
 	b.run("copy", late, "-", "--set", "csv_space_before_quote=true").check(t, 0, []string{`2,"Doe, J"`}, nil)
 
 	after := b.file("after.xml", `<all><o><id>1</id><i n="1"/></o><o><i n="2"/><id>2</id></o></all>`)
-	b.run("copy", after, "-", "--set", "xml_row_tag=i").check(t, 1, nil, []string{"follows the rows", "xml_parent_tag"})
+	b.run("copy", after, "-", "--set", "xml_row_tag=i").check(t, 0, []string{"n,o_id\n1,1\n2,2\n"}, nil)
 	b.run("copy", after, "-", "--set", "xml_row_tag=i", "--set", `xml_parent_tag=""`).check(t, 0, []string{"n\n1\n2\n"}, nil)
 }
 

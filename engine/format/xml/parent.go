@@ -17,11 +17,17 @@ var parentTag = option.Option{Key: "xml_parent_tag", Since: "0.6.0", Type: optio
 
 // parent is the element of parentTag that is being read.
 type parent struct {
-	depth   int            // number of open elements, including this one; 0 outside it
-	values  map[int][]byte // by column
-	in      int            // column of the open field, or -1
-	hasRows bool
+	depth  int            // number of open elements, including this one; 0 outside it
+	values map[int][]byte // by column
+	in     int            // column of the open field, or -1
+
+	// The rows wait for the end of their parent, because fields may follow them.
+	waiting int // the number of those at the end of scanner.complete
+	bytes   int // the memory of all its rows so far
 }
+
+// isLarge reports whether the rows have stopped waiting.
+func (p *parent) isLarge() bool { return p.bytes > delimited.MaxRow }
 
 // enterParent handles the start of an element outside the rows.
 func (s *scanner) enterParent(t xml.StartElement) error {
@@ -42,9 +48,9 @@ func (s *scanner) enterParent(t xml.StartElement) error {
 		if p.in < 0 {
 			return nil
 		}
-		if _, repeats := p.values[p.in]; repeats || p.hasRows {
-			return advice.Errorf("element %s of %s repeats or follows the rows; to read the rows without it, %s",
-				advice.Value(element), advice.Value(s.reading.parent), advice.Set(parentTag.Key, `""`))
+		if _, repeats := p.values[p.in]; repeats || p.isLarge() {
+			return advice.Errorf("element %s of %s repeats, or follows more than %d MiB of rows; to read the rows without it, %s",
+				advice.Value(element), advice.Value(s.reading.parent), delimited.MaxRow>>20, advice.Set(parentTag.Key, `""`))
 		}
 		p.values[p.in] = nil
 	}
@@ -64,10 +70,40 @@ func (p *parent) leave(open int) {
 	}
 }
 
-// inherit gives a complete row the values of its parent, unless it has fields of the same names.
+// finish queues a row whose element has ended.
+func (s *scanner) finish(r *row) {
+	s.complete = append(s.complete, r)
+	p := &s.parent
+	r.inherited = p.values
+	if p.depth == 0 {
+		return
+	}
+	const rowMemory, cellMemory = 128, 32
+	p.bytes += r.bytes + rowMemory + cellMemory*len(r.cells)
+	p.waiting++
+	if p.isLarge() {
+		p.waiting = 0
+	}
+}
+
+// takeRow makes the first complete row the current one, unless it waits for its parent.
+func (s *scanner) takeRow() bool {
+	if len(s.complete) == s.parent.waiting {
+		return false
+	}
+	s.row = s.complete[0]
+	if len(s.complete) == 1 {
+		s.complete = s.complete[:0] // which keeps its memory
+	} else {
+		s.complete = s.complete[1:]
+	}
+	s.inherit(s.row)
+	return true
+}
+
+// inherit gives a row the values of its parent, unless it has fields of the same names.
 func (s *scanner) inherit(r *row) {
-	s.parent.hasRows = true
-	for column, text := range s.parent.values {
+	for column, text := range r.inherited {
 		if c := &r.cells[column]; !c.given {
 			*c = cell{text: append(c.text, text...), given: true}
 			if r.bytes += len(text); r.bytes > delimited.MaxRow {
@@ -89,7 +125,7 @@ func parentOf(row *element, name string) *element {
 	return nil
 }
 
-// inherited returns the parent of some rows, followed by its simple elements that precede them, or nil.
+// inherited returns the parent of some rows, followed by its simple elements, or nil.
 func inherited(row *element, opts *option.Values) []*element {
 	name := opts.String(parentTag.Key)
 	p := parentOf(row, name)
@@ -101,8 +137,8 @@ func inherited(row *element, opts *option.Values) []*element {
 		branch = branch.parent
 	}
 	out := []*element{p}
-	for _, c := range p.children[:slices.Index(p.children, branch)] {
-		if c.isValue() {
+	for _, c := range p.children {
+		if c != branch && c.isValue() {
 			out = append(out, c)
 		}
 	}

@@ -49,6 +49,8 @@ type scanner struct {
 	found   int64
 	parent  parent
 
+	complete []*row // rows that have ended, and follow the current one
+
 	places  [2]bool  // whether there were fields in child elements, and in attributes
 	recodes bool     // U+FFFD stands for bytes that could not be decoded
 	tags    []string // some names of elements that are not rows
@@ -66,6 +68,8 @@ type row struct {
 	inDepth int // number of open elements, including that field
 	bytes   int
 	wrong   error
+
+	inherited map[int][]byte // parent.values
 }
 
 // cell is the text of a field.
@@ -133,10 +137,12 @@ func (s *scanner) text() io.Reader {
 // Next implements rowwise.Rows.
 func (s *scanner) Next() error {
 	if s.row != nil {
-		s.free = append(s.free, s.row)
+		if len(s.complete) == 0 { // or else the values of a parent would stay in memory once for each row
+			s.free = append(s.free, s.row)
+		}
 		s.row = nil
 	}
-	for {
+	for !s.takeRow() {
 		s.limit.Reset()
 		token, err := s.decoder.RawToken()
 		if err == io.EOF {
@@ -164,17 +170,14 @@ func (s *scanner) Next() error {
 				return retry.Permanent(err)
 			}
 		case xml.EndElement:
-			done, err := s.end(t)
-			if err != nil {
+			if err := s.end(t); err != nil {
 				return retry.Permanent(err)
-			}
-			if done {
-				return nil
 			}
 		case xml.CharData:
 			s.characters(t)
 		}
 	}
+	return nil
 }
 
 const noRowTag = "no element of the file has the name in xml_row_tag, so it has no rows"
@@ -321,8 +324,8 @@ func (s *scanner) begin() {
 	}
 }
 
-// end handles the end of an element. It reports whether the element was a row.
-func (s *scanner) end(t xml.EndElement) (bool, error) {
+// end handles the end of an element.
+func (s *scanner) end(t xml.EndElement) error {
 	full := name(t.Name)
 	n := len(s.path)
 	if n == 0 || s.path[n-1] != full {
@@ -330,28 +333,27 @@ func (s *scanner) end(t xml.EndElement) (bool, error) {
 		if n > 0 {
 			expected = "expected </" + s.path[n-1] + ">"
 		}
-		return false, advice.Errorf("element %s is closed, but %s", advice.Value(full), advice.Value(expected))
+		return advice.Errorf("element %s is closed, but %s", advice.Value(full), advice.Value(expected))
 	}
 	s.path = s.path[:n-1]
 	k := len(s.open)
 	if k == 0 {
 		s.parent.leave(n - 1)
-		return false, nil
+		return nil
 	}
 	switch r := s.open[k-1]; r.depth {
 	case n:
-		s.open, s.row = s.open[:k-1], r
-		s.inherit(r)
+		s.open = s.open[:k-1]
+		s.finish(r)
 		if k > 1 && s.open[k-2].depth == n-1 { // the row was also a field of another row
 			s.open[k-2].in = -1
 		}
-		return true, nil
 	default:
 		if r.inDepth == n {
 			r.in = -1
 		}
 	}
-	return false, nil
+	return nil
 }
 
 func (s *scanner) characters(text []byte) {
