@@ -75,6 +75,8 @@ type Submit struct {
 	NoCursors bool `json:",omitempty"`
 	// StartsOver indicates, for a new job, that its user has asked to start over, even if the targets were cut over.
 	StartsOver bool `json:"-"`
+	// NamedFile is File for a new job with a name, which its file does not identify.
+	NamedFile string `json:"-"`
 	// Handover says, for a new job, where SeaTunnel has stopped. It is a handover.Record as JSON; empty: none.
 	Handover string `json:"-"`
 	// Node is the address of the worker that accepted a new job, or saved its version. A job with local files may run there.
@@ -139,6 +141,9 @@ func (j *Jobs) creation(ctx context.Context, s Submit, op string) ([]db.Statemen
 		j.statusEvent(s.ID, Initializing, ""))
 	if s.File != "" { // with the job: its tasks look for earlier runs at once
 		out = append(out, j.event(s.ID, FileKind, s.File, ""))
+	}
+	if s.NamedFile != "" {
+		out = append(out, j.Notes(s.ID).insert(notekey.JobFile(), s.NamedFile))
 	}
 	if s.NoCursors {
 		out = append(out, db.S("UPDATE job SET no_cursors = 1 WHERE id = ?", s.ID))

@@ -157,6 +157,9 @@ func HostedCommit(job string, pipeline int, action, table string) Key {
 // SuspendedRuns has the numbers of the runs that were suspended.
 func SuspendedRuns() Set { return set("note:suspended-runs") }
 
+// JobFile is the path of the file from which a job with a name was submitted. Other jobs have it in an event, see state.FileKind.
+func JobFile() Key { return key("job file") }
+
 // Selection is the feed.Record.Selection of a copy that follows changes.
 func Selection() Key { return key("selection") }
 

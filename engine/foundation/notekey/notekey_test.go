@@ -43,6 +43,7 @@ func TestStoredKeysNeverChange(t *testing.T) {
 		{Appended(1, 2, 3), "note:appended 1 2 3"},
 		{LostTarget(1, "a"), "note:lost target 1 a"},
 		{FormerTarget("FORMER", "NAMED"), "note:former target FORMER for NAMED"},
+		{JobFile(), "note:job file"},
 		{Selection(), "note:selection"},
 		{Handover(), "note:handover"},
 		{SeaTunnelZone(), "note:seatunnel zone"},

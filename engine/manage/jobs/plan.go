@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/jobfile/option"
@@ -289,6 +290,11 @@ func (s *Service) buildStored(ctx context.Context, row state.Job, file *job.File
 		return nil, err
 	}
 	common.File = path
+	if name != "" {
+		if common.File, err = s.State.Notes(row.ID).Get(ctx, notekey.JobFile()); err != nil {
+			return nil, err
+		}
+	}
 	same := submit.Identity{Name: name, File: path}
 	if common, err = s.withHistory(ctx, common, row.ID, same); err != nil {
 		return nil, err

@@ -138,6 +138,9 @@ func (s *Service) clusterRow(ctx context.Context, j *submit.Job) (next state.Sub
 	if next.Group, err = j.Group(ctx, s.State); err != nil {
 		return next, err
 	}
+	if next.File == "" {
+		next.NamedFile = j.Path
+	}
 	next.Key = j.Key
 	next.Node = s.Cluster.Node()
 	if !j.GeneratedID {
