@@ -75,6 +75,7 @@ type Pipeline struct {
 
 	postponements map[string]Postponement // by source table
 	moveWaits     bool
+	wholeSplits   bool
 
 	keys      derivedKeys
 	contents  contents    // nil without masks

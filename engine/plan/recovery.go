@@ -40,9 +40,23 @@ func (p *Pipeline) Postponement(table string) Postponement { return p.postponeme
 // MoveWaits reports whether a drain must let the readers complete their splits, however long that takes.
 func (p *Pipeline) MoveWaits() bool { return p.moveWaits }
 
-// planPostponements sets the results of Postponement and MoveWaits.
+// WholeSplits reports whether all barriers wait for the end of a split that has delivered rows, because a sink cannot continue it.
+func (p *Pipeline) WholeSplits() bool { return p.wholeSplits }
+
+func (s *SinkNode) needsWholeSplits() bool {
+	for _, t := range s.Tables {
+		if t.WholeSplitSink != nil && t.WholeSplitSink.NeedsWholeSplits() {
+			return true
+		}
+	}
+	return false
+}
+
+// planPostponements sets the results of Postponement, MoveWaits and WholeSplits.
 func (b *builder) planPostponements(p *Pipeline) {
 	traits := p.Source.Source.Traits()
+	splitsEnd := !traits.Unbounded && !traits.Concurrent && p.Source.ChangeSource == nil
+	p.wholeSplits = splitsEnd && slices.ContainsFunc(p.Sinks, (*SinkNode).needsWholeSplits)
 	if traits.Replayable || p.Source.ChangeSource != nil || !b.common.Has(release.WholeSplits) {
 		return
 	}

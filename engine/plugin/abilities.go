@@ -165,6 +165,7 @@ type ResolvedSink struct {
 	GuaranteeReporter GuaranteeReporter
 	LedgerSink        LedgerSink
 	WithholdingSink   WithholdingSink
+	WholeSplitSink    WholeSplitSink
 
 	// Describing the target.
 	TargetInspector  TargetInspector
@@ -216,6 +217,7 @@ func ResolveSink(s Sink) ResolvedSink {
 	out.GuaranteeReporter, _ = s.(GuaranteeReporter)
 	out.LedgerSink, _ = s.(LedgerSink)
 	out.WithholdingSink, _ = s.(WithholdingSink)
+	out.WholeSplitSink, _ = s.(WholeSplitSink)
 	out.TargetInspector, _ = s.(TargetInspector)
 	out.Examiner, _ = s.(Examiner)
 	out.DataWriter, _ = s.(DataWriter)

@@ -151,6 +151,12 @@ type Committer interface {
 	Close() error
 }
 
+// WholeSplitSink is a Sink that may be unable to continue the rows of a split after a checkpoint.
+type WholeSplitSink interface {
+	// NeedsWholeSplits reports whether checkpoints must wait for the end of each split, given the sink's options.
+	NeedsWholeSplits() bool
+}
+
 // WithholdingSink is a Sink that can keep its rows staged across checkpoints. The commits that its writers return for a
 // provisional record.Barrier publish nothing, and make Committer.Recover keep the rows. The next other barrier publishes them.
 type WithholdingSink interface {

@@ -2,6 +2,7 @@ package task
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"seikan/engine/foundation/report"
@@ -27,13 +28,14 @@ func (c *Subtask) postpone(b record.Barrier) bool {
 	p := &c.postponed
 	stopsReader := b.Kind.Final() || b.Hold
 	isNew := b.Kind != checkpoint.Probe && b.Checkpoint > c.passed.Load()
-	mustWait := c.lacksPosition() || p.rule.All || (p.rule.Final && stopsReader)
+	isUncertain := p.rule.All || (p.rule.Final && stopsReader)
+	mustWait := c.lacksPosition() || isUncertain || c.withinWholeSplit()
 	if !isNew || !mustWait || c.stopped {
 		return false
 	}
 	if c.lacksPosition() {
 		c.requestPosition()
-	} else if !c.traits.Unbounded {
+	} else if isUncertain && !c.traits.Unbounded {
 		report.LogStep(c.cfg.Task.Log, "checkpoint waits for the end of a split, because the source cannot resume within it",
 			"checkpoint", b.Checkpoint, "split", c.order[0])
 	}
@@ -41,6 +43,12 @@ func (c *Subtask) postpone(b record.Barrier) bool {
 	p.reminded = time.Time{}
 	c.remind()
 	return true
+}
+
+// withinWholeSplit reports whether a sink has a part of a split that it could not continue after a barrier.
+func (c *Subtask) withinWholeSplit() bool {
+	hasDelivered := func(id string) bool { return c.splits[id].At.Rows > 0 }
+	return c.cfg.Pipeline.WholeSplits() && slices.ContainsFunc(c.order, hasDelivered)
 }
 
 // lacksPosition reports whether the reader has a position only on request.
@@ -75,7 +83,7 @@ func (p *postponedBarrier) reminderDue() <-chan time.Time {
 // passPostponed passes a postponed barrier once the reader has reached a certain position.
 func (c *Subtask) passPostponed(ctx context.Context) error {
 	p := &c.postponed
-	if p.barrier == nil || p.requested || p.rule != (plan.Postponement{}) {
+	if p.barrier == nil || p.requested || p.rule != (plan.Postponement{}) || c.withinWholeSplit() {
 		c.remind()
 		return nil
 	}

@@ -29,6 +29,12 @@ type Appender interface {
 	AppendAt(ctx context.Context, from, to string, at int64) error
 }
 
+// NeedsWholeSplits implements plugin.WholeSplitSink. A checkpoint ends the open files.
+func (s *sink) NeedsWholeSplits() bool {
+	_, appends := s.sys.(Appender)
+	return s.binary() && !appends
+}
+
 // binaryName returns the file that a binary row belongs to, which must be below path.
 func binaryName(data arrow.RecordBatch, column, row int) (string, error) {
 	names, ok := data.Column(column).(*array.String)

@@ -18,6 +18,7 @@ var (
 	_ plugin.ReadableSink     = (*sink)(nil)
 	_ plugin.SharedTargetSink = (*sink)(nil)
 	_ plugin.TableNamer       = (*sink)(nil)
+	_ plugin.WholeSplitSink   = (*sink)(nil)
 	_ plugin.WithholdingSink  = (*sink)(nil)
 	_ plugin.DryPreparer      = (*sink)(nil)
 	_ plugin.DataReader       = (*source)(nil)
