@@ -13,7 +13,7 @@ import (
 )
 
 var parentTag = option.Option{Key: "xml_parent_tag", Since: "0.6.0", Type: option.String, Example: "order",
-	Doc: "xml: name of an element around the rows. Its attributes, and its simple elements before the rows, fill columns such as `order_id`."}
+	Doc: "xml: name of an element around the rows. Its attributes and its simple elements fill columns such as `order_id`."}
 
 // parent is the element of parentTag that is being read.
 type parent struct {
