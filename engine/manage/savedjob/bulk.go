@@ -215,7 +215,7 @@ func (v *Service) recorded(ctx context.Context, a BulkAction) (out BulkResult, f
 		return out, false, err
 	}
 	by, _ := state.ActorOf(ctx)
-	if slices.ContainsFunc(records, func(r state.BulkRecord) bool { return r.Action != a.Action || r.Actor != by.Name }) {
+	if slices.ContainsFunc(records, func(r state.BulkRecord) bool { return r.Actor != by.Name || !a.repeats(r) }) {
 		return out, false, submit.Conflict("the ID %s belongs to another request; choose a new one", a.ID)
 	}
 	out, err = resultOf(records)
@@ -241,7 +241,7 @@ func (a BulkAction) record(ctx context.Context, result BulkResult) state.BulkRec
 		return state.BulkRecord{}
 	}
 	by, _ := state.ActorOf(ctx)
-	text, _ := json.Marshal(result) // texts and numbers cannot fail
+	text, _ := json.Marshal(storedResult{result, a.digest()}) // texts and numbers cannot fail
 	return state.BulkRecord{ID: a.ID, Action: a.Action, Actor: by.Name, Result: string(text)}
 }
 

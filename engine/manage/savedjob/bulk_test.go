@@ -206,6 +206,32 @@ func TestARepeatedRequestGetsTheFirstResult(t *testing.T) {
 	}
 }
 
+func TestAnotherRequestWithAUsedIDIsRefused(t *testing.T) {
+	f := newFleet(t)
+	f.save(yearly, "a", "b")
+	f.expect(BulkAction{Action: Pause, Names: []string{"a", "gone"}, ID: "pause"}, "a gone:not_saved")
+	f.expect(BulkAction{Action: Pause, Names: []string{"gone", "a"}, ID: "pause", Brief: true}, "a gone:not_saved")
+	f.expect(BulkAction{Action: AddLabel, NewLabel: "x", Names: []string{"a"}, ID: "label"}, "a")
+	removal := func() BulkAction {
+		reviewed := f.expect(BulkAction{Action: Remove, Names: []string{"again"}, DryRun: true}, "again").Removals
+		return BulkAction{Action: Remove, Reviewed: reviewed, ID: "remove"}
+	}
+	f.save(onRequest, "again")
+	f.expect(removal(), "again")
+	f.save(onRequest, "again")
+	f.save(func(s *state.SavedJob) { s.Job += " " }, "again")
+	for _, other := range []BulkAction{
+		{Action: Pause, Names: []string{"b"}, ID: "pause"},
+		{Action: Pause, Label: "x", ID: "pause"},
+		{Action: AddLabel, NewLabel: "y", Names: []string{"a"}, ID: "label"},
+		removal(),
+	} {
+		if _, err := f.ActOnMany(f.ctx, other); !errors.Is(err, state.ErrConflict) {
+			t.Errorf("%+v: %v", other, err)
+		}
+	}
+}
+
 func TestGroupsApplyToEachJobAsOfTheWrite(t *testing.T) {
 	f := newFleet(t)
 	f.save(yearly, "moved", "open", "theirs")
