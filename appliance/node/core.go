@@ -65,7 +65,8 @@ func assemble(c *core) *Server {
 	s.quorum = &cluster.Quorum{Env: e, Gossip: s.gossip, Peers: s.peers}
 	s.storages = &storages{Env: e}
 	s.folder = &checkpointFolder{core: c, peers: s.peers}
-	s.uploads = &stateBackups{core: c, bootstrap: s.bootstrap, network: s.network, peers: s.peers}
+	gate := &upgradeGate{core: c, gossip: s.gossip, peers: s.peers}
+	s.uploads = &stateBackups{core: c, bootstrap: s.bootstrap, network: s.network, peers: s.peers, gate: gate}
 	s.http = &httpServer{
 		core:        c,
 		network:     s.network,
@@ -77,7 +78,6 @@ func assemble(c *core) *Server {
 	}
 	s.http.guests = s.guestRoutes()
 	s.authority.Activated = s.http.useAuthority
-	gate := &upgradeGate{core: c, gossip: s.gossip, peers: s.peers}
 	s.jobAPI = &jobAPI{core: c, keys: s.keys, peers: s.peers, gate: gate, private: privateOf(c.Config)}
 	s.http.tokenLimit.admit = gate.admit
 	s.hosts = &hosts{s: s}

@@ -36,7 +36,7 @@ var magic = []byte("SEIKANDB")
 type Header struct {
 	Cluster string `json:"cluster"`            // name
 	ID      string `json:"cluster_id"`         // incarnation
-	Schema  int    `json:"schema"`             // version of the state's schema
+	Schema  int    `json:"schema"`             // that a program must support to restore the state
 	TakenMs int64  `json:"taken_ms"`           // since 1970, UTC
 	Version int64  `json:"version"`            // of the state: grows with each change
 	Bytes   int64  `json:"bytes"`              // of the restored file

@@ -12,7 +12,7 @@ import (
 
 // put uploads a copy of the state, verifies it, and makes it the newest backup.
 func (u *Uploader) put(ctx context.Context, next Info, version int64, s *spool, im image) error {
-	h := Header{Cluster: u.Cluster, ID: u.ClusterID, Schema: schemaOr(u.Schema), TakenMs: next.Taken.UnixMilli(), Version: version,
+	h := Header{Cluster: u.Cluster, ID: u.ClusterID, Schema: u.neededSchema(ctx), TakenMs: next.Taken.UnixMilli(), Version: version,
 		Bytes: im.size, SHA256: im.sum, Body: s.size}
 	if s.base.sums != nil {
 		h.Base = u.base.Name
@@ -53,6 +53,15 @@ func (u *Uploader) put(ctx context.Context, next Info, version int64, s *spool, 
 		u.spent = 0
 	}
 	return nil
+}
+
+// neededSchema returns Header.Schema for a copy that has just been made. While the previous release is in the cluster, the state has
+// only migrations that it can ignore, and no feature that it lacks.
+func (u *Uploader) neededSchema(ctx context.Context) int {
+	if u.Mixed != nil && u.Mixed(ctx) {
+		return migrations.OldestSupported
+	}
+	return schemaOr(u.Schema)
 }
 
 // schemaOr returns version, or the schema of this program if it is 0.

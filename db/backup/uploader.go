@@ -47,6 +47,8 @@ type Uploader struct {
 	Version func(ctx context.Context) (int64, error)
 	// Migrated returns the number of the last migration of the state, which Version does not count. It may be nil.
 	Migrated func(ctx context.Context) (int, error)
+	// Mixed reports whether the cluster has a node of the previous release, which must be able to restore the backups. It may be nil.
+	Mixed func(ctx context.Context) bool
 	// Restored reports whether the cluster was restored from a backup when it was formed; nil: it was
 	// not.
 	Restored func(ctx context.Context) (bool, error)
