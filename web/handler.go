@@ -73,7 +73,7 @@ func Handler(cfg Config, seatunnel *rest.API, console *api.API) http.Handler {
 	if cfg.Commands != nil {
 		e.POST(CommandsPath+"*", echo.WrapHandler(cfg.Commands))
 	}
-	cfg.addRqlite(e, console.Rqlite())
+	cfg.addRqlite(e, console)
 	for i := range Routes {
 		r := &Routes[i]
 		if !r.V2 {

@@ -13,12 +13,13 @@ import (
 )
 
 // addRqlite registers the endpoints for clients of rqlite.
-func (c *Config) addRqlite(e *echo.Echo, s *rqlite.Server) {
+func (c *Config) addRqlite(e *echo.Echo, console *api.API) {
+	s := console.Rqlite()
 	for i := range rqlite.Routes {
 		r := &rqlite.Routes[i]
 		e.Match(r.Methods, r.Path, func(ctx echo.Context) error {
 			s.Label(ctx.Response().Header())
-			err := c.serveRqlite(ctx, r, s)
+			err := c.serveRqlite(ctx, r, s, console)
 			if err == nil || ctx.Response().Committed {
 				return err
 			}
@@ -27,7 +28,7 @@ func (c *Config) addRqlite(e *echo.Echo, s *rqlite.Server) {
 	}
 }
 
-func (c *Config) serveRqlite(ctx echo.Context, r *rqlite.Route, s *rqlite.Server) error {
+func (c *Config) serveRqlite(ctx echo.Context, r *rqlite.Route, s *rqlite.Server, console *api.API) error {
 	if err := sameOrigin(ctx.Request()); err != nil {
 		return err
 	}
@@ -42,7 +43,7 @@ func (c *Config) serveRqlite(ctx echo.Context, r *rqlite.Route, s *rqlite.Server
 		return ForwardingProblem(c.relay(ctx.Response(), ctx.Request(), user))
 	}
 	by := query.Asker{User: user.Name, Client: "rqlite", IP: auth.ActorOf(ctx.Request(), user).Address}
-	by.WithoutRows = user.Caller().WithoutRows
+	by.WithoutRows = !console.SeesAllRows(ctx.Request().Context(), user.Caller())
 	return r.Do(s, &rqlite.Call{W: ctx.Response(), Request: ctx.Request(), By: by})
 }
 

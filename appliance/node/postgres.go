@@ -23,7 +23,8 @@ func (s *Server) servePostgres(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("open the port for PostgreSQL clients: %w; stop the program that uses it, or set another seatunnel.seikan.sql.postgres-port", err)
 	}
-	server := postgres.New(postgres.Config{Queries: s.sql, Accounts: s.http.accounts, TLS: s.http.currentTLS, Log: s.Log})
+	server := postgres.New(postgres.Config{Queries: s.sql, Accounts: s.http.accounts, TLS: s.http.currentTLS, Log: s.Log,
+		SeesAllRows: s.jobs.SeesAllRows})
 	s.serving.Go(func() {
 		if err := server.Serve(ctx, l); err != nil {
 			s.Log.Warn("the port for PostgreSQL clients was closed", "error", err)

@@ -3,6 +3,7 @@ package state
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"seikan/db"
@@ -31,6 +32,18 @@ func (j *Jobs) IsRestricted(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 	return j.UsesGroups(ctx)
+}
+
+// SeesAllRows reports whether a caller may see the row data of every run, which takes the membership of each group that is in use.
+// It reads this node's copy of the state, and reports false if that fails.
+func (j *Jobs) SeesAllRows(ctx context.Context, c Caller) bool {
+	if c.Admin || c.WithoutRows {
+		return !c.WithoutRows
+	}
+	// The history may have a run before this copy does, but not before the group of its job or connection.
+	groups, err := list(db.Stale(ctx), j, (*row).text,
+		"SELECT group_name FROM connection_group UNION SELECT group_name FROM job_group UNION SELECT group_name FROM run_group")
+	return err == nil && !slices.ContainsFunc(groups, func(group string) bool { return !c.May(group) })
 }
 
 // owned returns an object with the group that a query finds for its name, if any.

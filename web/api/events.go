@@ -75,7 +75,7 @@ func (a *API) events(c *Call) error {
 			return fmt.Errorf("search events: %w", err)
 		}
 		texts := "message || ' ' || attrs_json"
-		if c.withholdsValues() { // a match would reveal a value
+		if !c.seesAllRows() { // a match would reveal a value
 			texts = views.RedactedEvent
 		}
 		where = append(where, `(instr(lower(`+texts+` || ' ' || actor || ' ' || client_ip || ' ' || node_id || ' ' || job_id), lower(?))

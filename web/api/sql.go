@@ -1,10 +1,12 @@
 package api
 
 import (
+	"context"
 	"net/http"
 	"strings"
 
 	"seikan/db/query"
+	"seikan/db/state"
 	"seikan/db/views"
 	"seikan/web/auth"
 )
@@ -64,11 +66,21 @@ func (a *API) answerSQL(c *Call, in *SQLQuery, otherwise string) error {
 // asker returns who asks, for the limits and the audit log.
 func (c *Call) asker() query.Asker {
 	by := query.Asker{User: c.User.Name, Client: c.User.Client, IP: auth.ActorOf(c.Request(), c.User).Address}
-	by.WithoutRows = c.withholdsValues()
+	by.WithoutRows = !c.seesAllRows()
 	if by.Client == "rest" {
 		by.Client = "api"
 	}
 	return by
+}
+
+// seesAllRows reports whether the caller may see the values of rows in all of the history.
+func (c *Call) seesAllRows() bool {
+	return !c.withholdsValues() && c.api.SeesAllRows(c.ctx(), state.CallerOf(c.ctx()))
+}
+
+// SeesAllRows is state.Jobs.SeesAllRows.
+func (a *API) SeesAllRows(ctx context.Context, caller state.Caller) bool {
+	return a.b.Jobs().SeesAllRows(ctx, caller)
 }
 
 // sqlSchema describes what can be queried.

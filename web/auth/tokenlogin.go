@@ -9,7 +9,11 @@ import (
 
 // CheckToken returns who has an API token; nil: it is wrong, has expired or was revoked.
 func (a *Accounts) CheckToken(ctx context.Context, token string) (*Login, error) {
-	return a.token(ctx, token)
+	login, err := a.token(ctx, token)
+	if err != nil {
+		return nil, err
+	}
+	return a.withGroups(ctx, login)
 }
 
 // SignInByToken returns who has an API token that is the password of a connection other than HTTP. Wrong ones cost an

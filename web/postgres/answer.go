@@ -182,7 +182,7 @@ func (c *session) query(p *prepared, args []any) (*result, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.seesRows = !who.Caller().WithoutRows
+	c.seesRows = c.srv.cfg.SeesAllRows != nil && c.srv.cfg.SeesAllRows(c.ctx, who.Caller())
 	for _, other := range c.portals { // each running query has its share of the user's
 		if other.result != nil {
 			other.result.keep()

@@ -42,6 +42,9 @@ type Config struct {
 	Accounts Accounts
 	TLS      func() *tls.Config // returns nil while TLS is off; nil: always
 	Log      *slog.Logger
+
+	// SeesAllRows is state.Jobs.SeesAllRows; nil: nobody does.
+	SeesAllRows func(context.Context, state.Caller) bool
 }
 
 // Server accepts connections of clients.

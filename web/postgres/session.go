@@ -39,7 +39,7 @@ type session struct {
 	peer     string
 	token    string
 	user     string // who has the token
-	seesRows bool   // the role of the token permits row data
+	seesRows bool   // the role and the groups of the token permit row data
 	about    pgsql.Session
 	id       uint32
 	key      []byte // proves that another connection may cancel queries of this one

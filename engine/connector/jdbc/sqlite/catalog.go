@@ -11,6 +11,7 @@ import (
 	"modernc.org/sqlite"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -168,7 +169,7 @@ func (d files) DescribeQuery(ctx context.Context, conn *sql.Conn, query string) 
 		}
 	}
 	if len(unknown) > 0 {
-		return out, d.sample(ctx, conn, query, out, unknown)
+		return out, advice.WhileHandlingRows(d.sample(ctx, conn, query, out, unknown)) // an expression may fail on a value, and quote it
 	}
 	return out, nil
 }
