@@ -2,6 +2,7 @@ package master
 
 import (
 	"fmt"
+	"slices"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
@@ -295,9 +296,13 @@ func (d *decider) beginSavepoint(j JobSnapshot) {
 	d.emit(Move{j.Job.ID, m})
 }
 
-// failOverdueSavepoint fails a job whose savepoint takes too long.
+// failOverdueSavepoint fails a job whose savepoint takes too long, unless it waits for the end of a split. Only checkpoint.timeout
+// then limits a task that hangs.
 func (d *decider) failOverdueSavepoint(j JobSnapshot) {
-	if j.Job.Status == state.DoingSavepoint && d.overdue(j) {
+	completesSplits := func(p PipelineSummary) bool {
+		return (p.SavepointWaits || p.MoveWaits) && j.Pipelines[p.ID].Row.Status == state.PipelineRunning
+	}
+	if j.Job.Status == state.DoingSavepoint && d.overdue(j) && !slices.ContainsFunc(j.Summary.Pipelines, completesSplits) {
 		d.failFor(j, cause.TimeLimit, fmt.Sprintf("the savepoint took longer than %v; restore the job from its latest checkpoint (-r)",
 			timeLimit(j)))
 	}

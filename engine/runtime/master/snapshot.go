@@ -215,6 +215,8 @@ type PipelineSummary struct {
 	OnlyNew bool `json:"only_new,omitempty"`
 	// MoveWaits is plan.Pipeline.MoveWaits.
 	MoveWaits bool `json:"move_waits,omitempty"`
+	// SavepointWaits is plan.Pipeline.SavepointWaits. MoveWaits implies it, also where a release before 0.6.0 has left it out.
+	SavepointWaits bool `json:"savepoint_waits,omitempty"`
 }
 
 // slots is how many slots a task takes: one for each subtask, and for the coordinator one for its enumerator

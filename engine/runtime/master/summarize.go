@@ -56,6 +56,8 @@ func Summarize(p *plan.Plan) *PlanSummary {
 			Direct:      direct,
 			OnlyNew:     pl.Source.Source.Traits().OnlyNew,
 			MoveWaits:   pl.MoveWaits(),
+
+			SavepointWaits: pl.SavepointWaits(),
 		})
 	}
 	return s
