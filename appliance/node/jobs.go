@@ -31,7 +31,7 @@ func (s *Server) startJobService() {
 			ExistingHashKey: s.services.HashKey.Existing,
 			Compatibility:   func() (plugin.Compatibility, error) { return plugin.Compatibility{Forms: s.Config.Compatibility}, nil },
 		},
-		Seal:  s.keys.Seal,
+		Seal:  s.jobAPI.gate.sealWith(s.keys),
 		Open:  s.jobAPI.opened,
 		NewID: s.jobAPI.ids.Next,
 		Log:   s.Log,

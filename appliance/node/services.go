@@ -38,7 +38,7 @@ func (s *Server) startServices() {
 	s.startJobService()
 	*s.services.Saved = savedjob.Service{
 		Jobs:     s.jobs,
-		Seal:     s.keys.Seal,
+		Seal:     s.jobAPI.gate.sealWith(s.keys),
 		Open:     s.jobAPI.opened,
 		NewID:    s.jobAPI.ids.Next,
 		Wake:     s.jobAPI.wakeMaster,

@@ -130,6 +130,28 @@ func withoutPasswords(command, variables, text string) (string, string) {
 	return command, variables
 }
 
+// SavedVersions scrubs the texts of all versions of a cluster's saved jobs.
+func (s State) SavedVersions(ctx context.Context) error {
+	var unprotected error
+	err := s.Jobs.RewriteVersions(ctx, func(stored string) string {
+		var version state.Submit
+		if json.Unmarshal([]byte(stored), &version) != nil {
+			return stored // a start reports the damage
+		}
+		text, err := s.protect(version.Text)
+		if err != nil && !errors.Is(err, job.ErrOtherKey) { // old versions outlast a lost key
+			unprotected = err // the other jobs are scrubbed nonetheless
+		}
+		if text == version.Text {
+			return stored
+		}
+		version.Text = text
+		out, _ := json.Marshal(version) // it was read from JSON
+		return string(out)
+	})
+	return errors.Join(err, unprotected)
+}
+
 // ClusterSchedules scrubs the names and the jobs of a cluster's schedules.
 func (s State) ClusterSchedules(ctx context.Context) error {
 	all, err := s.Jobs.SavedJobs(ctx)

@@ -57,6 +57,16 @@ func (j *Jobs) RewriteTexts(ctx context.Context, f func(text string) string) err
 	return nil
 }
 
+// RewriteVersions replaces each version of each saved job, a Submit as JSON, by what f returns for it. Their numbers stay.
+func (j *Jobs) RewriteVersions(ctx context.Context, f func(job string) string) error {
+	for _, c := range []column{{table: "schedule", key: "name", name: "job_json"}, {table: "job_version", key: "name, version", name: "job_json"}} {
+		if err := j.rewrite(ctx, c, func(job string, _ *row) string { return f(job) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // RewriteSources replaces the Source of each job by what f returns for it and for the stored text. "" deletes it.
 func (j *Jobs) RewriteSources(ctx context.Context, f func(source, text string) string) error {
 	c := column{table: "job_source", key: "job_id", name: "text", with: ", (SELECT text FROM job WHERE job.id = job_source.job_id)", optional: true}

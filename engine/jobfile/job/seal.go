@@ -62,7 +62,7 @@ func previewKey(text string) string {
 // Seal returns a copy of a job's configuration in which the values of sensitive options are sealed, and those with a password
 // inside. sensitive is as for Redact. The job's name is masked instead. Values that are sealed already stay as they are.
 //
-// Texts that are items of a list are not sealed, because earlier releases would not open them.
+// It leaves to SealRest what earlier releases would not open.
 func (s *Sealer) Seal(v *conf.Node, sensitive func(plugin, key string) bool) (*conf.Node, error) {
 	out := v.Clone()
 	var shown []*conf.Field
@@ -88,16 +88,16 @@ func (s *Sealer) Seal(v *conf.Node, sensitive func(plugin, key string) bool) (*c
 		return closed, nil
 	})
 	if len(shown) > 0 {
-		all := cutPreviews(out)
+		all := cutSection(out, previews)
 		all.Fields = append(all.Fields, shown...)
 		out.Fields = append(out.Fields, conf.Entry(previews, all))
 	}
 	return out, err
 }
 
-// cutPreviews removes the section previews from a configuration and returns it, or an empty one.
-func cutPreviews(root *conf.Node) *conf.Node {
-	e := root.Get(previews)
+// cutSection removes a section from a configuration and returns it, or an empty one.
+func cutSection(root *conf.Node, name string) *conf.Node {
+	e := root.Get(name)
 	if e == nil {
 		return &conf.Node{Kind: conf.Object}
 	}
@@ -107,7 +107,8 @@ func cutPreviews(root *conf.Node) *conf.Node {
 
 // preview replaces the sealed values that have a masked form by that form.
 func preview(root *conf.Node) error {
-	shown := cutPreviews(root)
+	shown := cutSection(root, previews)
+	cutSection(root, originals)
 	return changeIn(root, "", "", func(_, _ string, e *conf.Field) (string, error) {
 		if strings.HasPrefix(e.Value.Text, sealed) {
 			if masked := shown.Get(previewKey(e.Value.Text)); masked != nil {
@@ -121,7 +122,10 @@ func preview(root *conf.Node) error {
 // Open returns a copy of v in which sealed values are readable again.
 func (s *Sealer) Open(v *conf.Node) (*conf.Node, error) {
 	out := v.Clone()
-	cutPreviews(out)
+	cutSection(out, previews)
+	if err := s.openRest(out); err != nil {
+		return out, err
+	}
 	return out, changeIn(out, "", "", func(_, _ string, e *conf.Field) (string, error) {
 		return s.OpenText(e.Key, e.Value.Text)
 	})

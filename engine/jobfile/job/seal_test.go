@@ -2,6 +2,7 @@ package job
 
 import (
 	"bytes"
+	"errors"
 	"strings"
 	"testing"
 
@@ -37,6 +38,48 @@ func TestSealedValuesCanOnlyBeOpenedWithTheirKey(t *testing.T) {
 	}
 	if _, err := other.Open(stored); err == nil || !strings.Contains(err.Error(), "cluster key") {
 		t.Fatalf("opened with another key: %v", err)
+	}
+}
+
+func TestItemsOfListsAndDatedTextsAreSealed(t *testing.T) {
+	t.Parallel()
+	file, err := Parse("job.conf", []byte(`source { Http { url = "http://h/${run_date}?token=s3cret${run_time}", password = s3cret, keys = [s3cret]
+		body = """{"day": "${run_date}", "api_key": "s3cret"}""", proxy = "http://ann:s3cret@proxy" } }
+sink { Mail { hosts = [plain, ["smtp://ann:s3cret@h"]] } }`), Options{Raw: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	sensitive := func(_, key string) bool { return key == "keys" }
+	s, _ := NewSealer([]byte("key"))
+	seal := func(root *conf.Node) string {
+		root, err := s.Seal(root, sensitive)
+		if err != nil {
+			t.Fatal(err)
+		}
+		root, _ = s.SealRest(root, sensitive)
+		return string(conf.JSON(root))
+	}
+	text := seal(file.Root)
+	if strings.Contains(text, "s3cret") {
+		t.Fatalf("stored: %s", text)
+	}
+	if root, err := conf.ParseJSON("job.json", []byte(text)); err != nil || seal(root) != text {
+		t.Errorf("sealed again (%v): %s", err, seal(root))
+	}
+	shown, err := Stored("job.json", []byte(text), nil)
+	if err != nil || !bytes.Equal(conf.JSON(Redact(shown.Root, sensitive)), conf.JSON(Redact(file.Root, sensitive))) {
+		t.Errorf("shown without the key (%v): %s", err, conf.JSON(shown.Root))
+	}
+
+	next, _ := NewSealer([]byte("next"))
+	if _, err := Stored("job.json", []byte(text), next.Open); !errors.Is(err, ErrOtherKey) {
+		t.Errorf("opened with another key: %v", err)
+	}
+	both, _ := NewSealer([]byte("next"), []byte("key"))
+	start := strings.NewReplacer("${run_date}", "2024-01-31", "${run_time}", "02:00:00")
+	opened, err := Stored("job.json", []byte(start.Replace(both.Reseal("", text).Text)), next.Open)
+	if err != nil || string(conf.JSON(opened.Root)) != start.Replace(string(conf.JSON(file.Root))) {
+		t.Errorf("opened after a rotation and a start (%v): %s", err, conf.JSON(opened.Root))
 	}
 }
 

@@ -1,0 +1,89 @@
+package job
+
+import (
+	"slices"
+	"strings"
+
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/change"
+	"seikan/engine/jobfile/conf"
+)
+
+// originals is the section of a stored job that has the sealed form of each value which is masked in its place. The key is a digest
+// of that place, and is authenticated. The section also refers to the StartVariables that these values use, so that a start fills
+// them in with the rest of the text.
+const originals = "sealed_originals"
+
+// SealRest returns a copy of a result of Seal in which the remaining secrets are sealed too: items of lists, and texts that refer
+// to StartVariables. It reports whether there were any. Releases before 0.6.0 would run the job with their masked forms.
+func (s *Sealer) SealRest(v *conf.Node, sensitive func(plugin, key string) bool) (out *conf.Node, found bool) {
+	out = v.Clone()
+	shown := cutSection(out, previews)
+	kept := cutSection(out, originals)
+	isSecretItem := map[*conf.Node]bool{}
+	eachSecret(out, "", "", sensitive, func(e *conf.Field) {
+		if strings.EqualFold(e.Key, "username") {
+			return
+		}
+		eachValue(e.Value, "", func(list *conf.Node, _ string) {
+			for _, item := range list.Items {
+				isSecretItem[item] = true
+			}
+		})
+	})
+	eachValue(out, "", func(v *conf.Node, path string) {
+		if v.Kind != conf.String || v.Text == "" || strings.HasPrefix(v.Text, sealed) {
+			return
+		}
+		masked := secret.Mask(v.Text)
+		if isSecretItem[v] {
+			masked = Masked
+		}
+		place := change.Digest(path)
+		if masked == v.Text || kept.Get(place) != nil {
+			return
+		}
+		kept.Put(place, s.SealText(place, v.Text))
+		for _, name := range StartVariables {
+			if reference := "${" + name + "}"; strings.Contains(v.Text, reference) && kept.Get(name) == nil {
+				kept.Put(name, reference)
+			}
+		}
+		v.Text, v.Quoted = masked, true
+		found = true
+	})
+	if !found {
+		return v, false
+	}
+	if len(shown.Fields) > 0 {
+		out.Fields = append(out.Fields, conf.Entry(previews, shown))
+	}
+	out.Fields = append(out.Fields, conf.Entry(originals, kept))
+	return out, true
+}
+
+// openRest reverses SealRest, and fills in the start.
+func (s *Sealer) openRest(root *conf.Node) (err error) {
+	kept := cutSection(root, originals)
+	if len(kept.Fields) == 0 {
+		return nil
+	}
+	var pairs []string
+	for _, e := range kept.Fields {
+		if slices.Contains(StartVariables, e.Key) {
+			pairs = append(pairs, "${"+e.Key+"}", e.Value.Text)
+		}
+	}
+	start := strings.NewReplacer(pairs...)
+	eachValue(root, "", func(v *conf.Node, path string) {
+		if err != nil || !strings.Contains(v.Text, Masked) {
+			return
+		}
+		if original := kept.Get(change.Digest(path)); original != nil {
+			var text string
+			text, err = s.OpenText(original.Key, original.Value.Text)
+			v.Text = start.Replace(text)
+		}
+	})
+	return err
+}
