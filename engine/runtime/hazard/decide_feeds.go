@@ -58,6 +58,12 @@ func (d *decision) explain(outcome feed.Outcome, tables []fedTable) {
 		if columns == nil {
 			columns = d.sourceNames(sources)
 		}
+		if first.maskedBy != "" {
+			d.add(Exposure, Refusal,
+				advice.New("job %s masks %s in the target, and this job would write the values in clear", shown(first.maskedBy), list(columns)),
+				advice.New("mask the same columns, or choose another target; to stop masking, %s", startOver))
+			return
+		}
 		d.add(Exposure, Refusal, advice.New("the earlier copy masks %s, and this command would write the values in clear", list(columns)),
 			advice.New("repeat its --mask, or add --yes to stop masking"))
 	case feed.RefuseExcluded:

@@ -30,6 +30,7 @@ type fedTable struct {
 	route    *records.Route // nil if the facts come from the run's own checkpoint
 	rival    feed.Record    // see feed.Table.Rival
 	unmasked []string       // see feed.Table.Unmasks
+	maskedBy string         // the run that masks them, unless it is an earlier run of the same copy
 	// hasSameTarget indicates that the rival has written this very database, and not one that it was copied from.
 	hasSameTarget bool
 	slot          string // that the source still keeps for the rival, or ""
@@ -204,8 +205,15 @@ func (s rivalStreams) examine(ctx context.Context, t *fedTable) error {
 		rival.Inheritable = areCopies && isUnfinished && !g.owns(record) && route.IsTargetOf(record)
 		if areCopies && !s.correctsMasks {
 			t.unmasked = append(t.unmasked, without(record.Masked, route.Own.Masked)...)
-			t.Table.Unmasks = len(t.unmasked) > 0
 		}
+		isOwnRun := g.owns(record) && record.Selection == g.Intent.Selection // the job file that a copy prints has its name
+		if isSecondJob := !areCopies && !isOwnRun && rival.Source == feed.Same; isSecondJob && !g.Intent.StartsOver {
+			if columns := t.writtenInClear(record.Masked); len(columns) > 0 {
+				t.unmasked = append(t.unmasked, columns...)
+				t.maskedBy = record.JobID
+			}
+		}
+		t.Table.Unmasks = len(t.unmasked) > 0
 		// The least alike source is the one whose rows are at stake, unless tables are shared.
 		known := t.Table.Rival
 		if known.Source == feed.None || (t.Table.Mirrors && rival.Source < known.Source) || (!t.Table.Mirrors && rival.Inheritable) {
@@ -222,6 +230,12 @@ func (s rivalStreams) examine(ctx context.Context, t *fedTable) error {
 	}
 	t.Table.WasExcluded = g.Intent.Cutover && s.wasExcluded(route)
 	return nil
+}
+
+// writtenInClear returns those of some columns of the source that reach the target without a mask.
+func (t *fedTable) writtenInClear(columns []string) []string {
+	columns = without(without(columns, t.route.Own.Masked), t.route.Omitted)
+	return slices.DeleteFunc(columns, func(column string) bool { return !hasColumn(t.pipeline, t.source, column) })
 }
 
 func (s rivalStreams) run(ctx context.Context, jobID string) (state.Job, error) {
