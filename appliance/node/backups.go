@@ -13,7 +13,6 @@ import (
 	"seikan/db/backup"
 	"seikan/db/state"
 	"seikan/engine/foundation/clock"
-	"seikan/engine/foundation/release"
 	"seikan/engine/runtime/master"
 )
 
@@ -46,7 +45,7 @@ func (s *stateBackups) backUp(ctx context.Context) {
 	}
 	u := &backup.Uploader{Store: s.Backups, Folder: s.Config.MapStore.ClusterName, Cluster: s.Config.ClusterName, ClusterID: s.Disk.ClusterID(),
 		ActiveKey: s.Guard.Key, Source: s.Raft.Backup, Version: s.Master.Jobs.Changes, Migrated: s.migrated, Restored: s.restored,
-		Mixed: s.mixed, Dir: s.Config.StateDir, Log: s.Log}
+		Mixed: s.gate.isMixed, Dir: s.Config.StateDir, Log: s.Log}
 	s.uploader.Store(u)
 	defer s.uploader.Store(nil)
 	besides(ctx, s.Log, "backing up the state", func(ctx context.Context) { _ = u.Run(ctx) }) // ends with ctx
@@ -56,12 +55,6 @@ func (s *stateBackups) backUp(ctx context.Context) {
 func (s *stateBackups) migrated(ctx context.Context) (int, error) {
 	schema, err := db.SchemaOf(db.Weak(ctx), s.Raft.LeaderStore())
 	return schema.Version, err
-}
-
-// mixed is backup.Uploader.Mixed.
-func (s *stateBackups) mixed(ctx context.Context) bool {
-	upgraded, err := s.gate.has(ctx, release.Feeds)
-	return err == nil && !upgraded
 }
 
 // restored reports whether this cluster was restored from a backup.

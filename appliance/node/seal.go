@@ -32,7 +32,7 @@ func (g *upgradeGate) sealWith(keys *cluster.Keyring) func(*conf.Node) (*conf.No
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), askGateWithin)
 		defer cancel()
-		upgraded, err := g.has(ctx, release.Feeds)
+		upgraded, err := g.has(ctx, release.SealedOriginals)
 		if err != nil {
 			return nil, fmt.Errorf("find the releases of the nodes: %w", err)
 		}

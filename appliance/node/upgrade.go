@@ -85,6 +85,18 @@ func (g *upgradeGate) oldest(ctx context.Context) (memberRelease, error) {
 	return oldest, nil
 }
 
+// has reports whether all members have a feature.
+func (g *upgradeGate) has(ctx context.Context, f release.Feature) (bool, error) {
+	oldest, err := g.oldest(ctx)
+	return err == nil && f.In(oldest.release), err
+}
+
+// isMixed reports whether a member is known to run an earlier release.
+func (g *upgradeGate) isMixed(ctx context.Context) bool {
+	oldest, err := g.oldest(ctx)
+	return err == nil && oldest.release != release.Current
+}
+
 // ask gets the release from a member itself. A node that has just joined is not in gossip yet.
 func (g *upgradeGate) ask(ctx context.Context, m *memberRelease) {
 	ctx, cancel := context.WithTimeout(ctx, askReleaseWithin)
