@@ -47,6 +47,7 @@ type sink struct {
 	ordersByKey bool // the partition of each change follows from its key
 	keyless     bool // nothing keeps the changes of a row in one partition
 	topics      *topics
+	loop        loopCheck
 	original    *table              // of a Kafka source whose rows arrive unchanged, or nil
 	defines     bool                // copy_definition
 	handedOver  bool                // SeaTunnel has written the earlier messages
@@ -83,7 +84,8 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 		return nil, err
 	}
 	format := findFormat(opts.String("format"))
-	s.original = originalOf(job, table)
+	s.original = originalOf(job.Source, table)
+	s.loop.read = s.guardedTopics(job, table)
 	s.defines = s.copiesDefinition(opts, format)
 	needsKey := s.columns.needsKey(opts, format.Name())
 	defaultKey := false

@@ -14,7 +14,6 @@ import (
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
-	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -83,9 +82,9 @@ func (s settings) discardsMore(other settings) string {
 	return ""
 }
 
-// originalOf returns the topics from which a sink gets its rows, or nil.
-func originalOf(job plugin.Job, input *record.Schema) *table {
-	from, isKafka := job.Source.(*source)
+// originalOf returns the topics of a source from which a sink gets its rows, or nil.
+func originalOf(read plugin.Source, input *record.Schema) *table {
+	from, isKafka := read.(*source)
 	switch {
 	case !isKafka:
 		return nil
@@ -155,9 +154,6 @@ func (s *sink) defineTopic(ctx context.Context, task plugin.Task, admin *kadm.Cl
 	case err != nil:
 		return err
 	case exists:
-		if err := s.refuseOriginal(ctx, admin); err != nil {
-			return err
-		}
 		return s.compareTopic(ctx, task, admin, wanted)
 	}
 	if s.topics.create.partitions > 0 {
@@ -180,25 +176,6 @@ func (s *sink) defineTopic(ctx context.Context, task plugin.Task, admin *kadm.Cl
 			Remedy: "set cleanup.policy and retention.ms of the topic; to have them copied, read one topic with DESCRIBE_CONFIGS on it"})
 	}
 	return nil
-}
-
-// refuseOriginal fails if the topic is one that the job reads. Its ID is the same at every address, and in no other cluster.
-func (s *sink) refuseOriginal(ctx context.Context, admin *kadm.Client) error {
-	found, err := admin.ListTopics(ctx, s.topic)
-	if err != nil {
-		return s.c.failed(writeTopic(s.topic, false), err)
-	}
-	source, err := s.original.start.c.browse(ctx, nil)
-	if err != nil {
-		return err
-	}
-	defer source.admin.Close()
-	originals, err := s.original.find(ctx, source.admin, false)
-	if id := found[s.topic].ID; id != (kadm.TopicID{}) && id == originals[s.topic].ID {
-		return retry.Permanent(advice.Errorf("the job reads topic %s, so it would get its own messages again; write to another topic or cluster",
-			advice.Plain(s.topic)))
-	}
-	return err
 }
 
 // topicExists never makes the broker create the topic.

@@ -171,6 +171,9 @@ func (s *sink) prepare(ctx context.Context, task plugin.Task, client *kgo.Client
 	if err := s.showStoredRecords(ctx, task, client); err != nil || s.topic == "" {
 		return err
 	}
+	if err := s.refuseLoop(ctx, client, s.topic); err != nil {
+		return err
+	}
 	if s.defines {
 		if err := s.defineTopic(ctx, task, kadm.NewClient(client)); err != nil {
 			return err

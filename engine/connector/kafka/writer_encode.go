@@ -200,6 +200,9 @@ func (e *encoding) fits(ctx context.Context, r *kgo.Record) error {
 			return err
 		}
 		found, err := e.s.topics.find(ctx, e.client, r.Topic, r.Topic != e.s.topic)
+		if err == nil {
+			err = e.s.refuseLoop(ctx, e.client, r.Topic)
+		}
 		if err != nil {
 			return &failure{err}
 		}
