@@ -50,6 +50,7 @@ type sink struct {
 	loop        loopCheck
 	original    *table              // of a Kafka source whose rows arrive unchanged, or nil
 	defines     bool                // copy_definition
+	retains     bool                // a copy of messages has not set copy_definition, see keepRetention
 	handedOver  bool                // SeaTunnel has written the earlier messages
 	records     plugin.RecordSource // may be nil
 	// changed returns the sink for the table with other columns.
@@ -86,7 +87,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	format := findFormat(opts.String("format"))
 	s.original = originalOf(job.Source, table)
 	s.loop.read = s.guardedTopics(job, table)
-	s.defines = s.copiesDefinition(opts, format)
+	s.chooseDefinition(opts, format)
 	needsKey := s.columns.needsKey(opts, format.Name())
 	defaultKey := false
 	if needsKey {

@@ -94,13 +94,14 @@ func originalOf(read plugin.Source, input *record.Schema) *table {
 	return from.find(input.Table())
 }
 
-// copiesDefinition reads the option copyDefinition.
-func (s *sink) copiesDefinition(opts *option.Values, format plugin.MessageFormat) bool {
-	if format.Name() == (native{}).Name() && s.original != nil && s.topic != "" {
-		return opts.Bool(copyDefinition)
+// chooseDefinition reads the option copyDefinition.
+func (s *sink) chooseDefinition(opts *option.Values, format plugin.MessageFormat) {
+	if format.Name() != (native{}).Name() || s.original == nil || s.topic == "" {
+		opts.Ignore(copyDefinition, "it is for a copy from a Kafka source to one topic, with format = native")
+		return
 	}
-	opts.Ignore(copyDefinition, "it is for a copy from a Kafka source to one topic, with format = native")
-	return false
+	s.defines = opts.Bool(copyDefinition)
+	s.retains = !opts.Given(copyDefinition)
 }
 
 // definition returns the number of partitions and the copiedSettings that suit all topics of a table. The latter are nil if the
@@ -168,14 +169,23 @@ func (s *sink) defineTopic(ctx context.Context, task plugin.Task, admin *kadm.Cl
 		return s.compareTopic(ctx, task, admin, wanted)
 	}
 	if err != nil {
-		return advice.Add(s.c.failed(createTopic(s.topic, false), err), "the copy can also use a topic that you have created")
+		return s.cannotCreate(err)
 	}
 	if !isKnown {
-		task.ReportFor(s.table, report.Difference{Code: report.ObjectOmitted, Origin: report.Predicted, Example: "topic " + s.topic,
-			Cause:  "the new topic keeps its messages forever, because the source has no single cleanup policy and retention that the user may see",
-			Remedy: "set cleanup.policy and retention.ms of the topic; to have them copied, read one topic with DESCRIBE_CONFIGS on it"})
+		s.reportEndless(task)
 	}
 	return nil
+}
+
+func (s *sink) cannotCreate(err error) error {
+	return advice.Add(s.c.failed(createTopic(s.topic, false), err), "the copy can also use a topic that you have created")
+}
+
+// reportEndless reports a new topic that has got keepsAll.
+func (s *sink) reportEndless(task plugin.Task) {
+	task.ReportFor(s.table, report.Difference{Code: report.ObjectOmitted, Origin: report.Predicted, Example: "topic " + s.topic,
+		Cause:  "the new topic keeps its messages forever, because the source has no single cleanup policy and retention that the user may see",
+		Remedy: "set cleanup.policy and retention.ms of the topic; to have them copied, read one topic with DESCRIBE_CONFIGS on it"})
 }
 
 // topicExists never makes the broker create the topic.

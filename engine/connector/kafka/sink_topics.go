@@ -179,6 +179,11 @@ func (s *sink) prepare(ctx context.Context, task plugin.Task, client *kgo.Client
 			return err
 		}
 	}
+	if s.retains {
+		if err := s.keepRetention(ctx, task, kadm.NewClient(client)); err != nil {
+			return err
+		}
+	}
 	found, err := s.topics.find(ctx, client, s.topic, false)
 	if err == nil && int(s.partitioner.fixed) >= found.partitions {
 		err = retry.Permanent(fmt.Errorf("topic %s has %d partitions, so there is no partition %d (they are numbered from 0)", s.topic, found.partitions, s.partitioner.fixed))
