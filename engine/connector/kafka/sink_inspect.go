@@ -8,16 +8,20 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
 
 // Inspect implements plugin.TargetInspector, for an input without columns from a Kafka source. HasRows says that the topic may
 // have rows in JSON, which is what copies made of messages until release 0.5.0. Copies of the source's messages do not count.
+// It fails for a topic of rows with keys, to which the source's messages would add keys in another encoding.
 func (s *sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
 	if s.original == nil || s.topic == "" || len(s.columns.valueSchema.Columns) > 0 {
 		return info, nil
@@ -76,9 +80,10 @@ func (b browser) hasRowsBesides(ctx context.Context, source browser) (bool, erro
 	if err != nil || len(ends) == 0 {
 		return true, err
 	}
-	rows := slices.DeleteFunc(ends[b.topics[0]], func(m plugin.Message) bool { return !mayBeRow(m) })
+	sample := ends[b.topics[0]]
+	rows := slices.DeleteFunc(slices.Clone(sample), func(m plugin.Message) bool { return !mayBeRow(m) })
 	if len(rows) == 0 {
-		return false, nil
+		return false, b.refuseOtherKeys(ctx, sample, source)
 	}
 	newest := rows[len(rows)-1].Time
 	copies, copyErr := b.sampleFrom(ctx, newest)
@@ -92,6 +97,43 @@ func (b browser) hasRowsBesides(ctx context.Context, source browser) (bool, erro
 // mayBeRow reports whether a sink without options can have written a message.
 func mayBeRow(m plugin.Message) bool {
 	return m.Key == nil && m.Headers == nil && bytes.HasPrefix(m.Value, []byte("{")) && json.Valid(m.Value)
+}
+
+// refuseOtherKeys fails if all messages in a sample of the topic are rows with the same key columns, and the source has keys but none
+// like these. The messages of one row would then be in two partitions, and compaction would keep both.
+func (b browser) refuseOtherKeys(ctx context.Context, sample []plugin.Message, source browser) error {
+	if len(sample) == 0 {
+		return nil
+	}
+	columns := keyColumnsOf(sample[0])
+	isAlike := func(m plugin.Message) bool { return keyColumnsOf(m) == columns }
+	if columns == "" || slices.ContainsFunc(sample, func(m plugin.Message) bool { return !isAlike(m) }) {
+		return nil
+	}
+	ends, err := source.c.sampleEnds(ctx, source.admin, source.topics)
+	originals := slices.Concat(slices.Collect(maps.Values(ends))...)
+	hasKeys := slices.ContainsFunc(originals, func(m plugin.Message) bool { return m.Key != nil })
+	if err != nil || !hasKeys || slices.ContainsFunc(originals, isAlike) {
+		return err
+	}
+	err = advice.Errorf("topic %s has rows with the key %s, and the messages of the source have keys in another encoding",
+		advice.Plain(b.topics[0]), advice.Plain(columns))
+	return retry.Permanent(advice.Add(err, "to add more such rows, %s; to copy the messages unchanged, %s",
+		advice.Do(advice.ChooseKey, "set "+keyFields), advice.Set("format", (native{}).Name()).InSink()))
+}
+
+// keyColumnsOf returns the partition_key_fields with which a sink can have written a message in JSON, or "".
+func keyColumnsOf(m plugin.Message) string {
+	var key, row map[string]json.RawMessage
+	if json.Unmarshal(m.Key, &key) != nil || json.Unmarshal(m.Value, &row) != nil {
+		return ""
+	}
+	for name, value := range key {
+		if !bytes.Equal(row[name], value) {
+			return ""
+		}
+	}
+	return strings.Join(slices.Sorted(maps.Keys(key)), ", ")
 }
 
 // beginsLike reports whether a partition begins at the same time as that of another topic. It needs no right to read.
