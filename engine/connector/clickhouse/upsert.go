@@ -22,7 +22,14 @@ func (s *server) Overwriting(ctx context.Context, _ *warehouse.Sink, t *warehous
 	for _, c := range columns {
 		name, declared := c[0], literal(c[1])
 		expression := cmp.Or(c[2], stored.computed[name]) // that of the shards, in a Distributed table
-		if name == stored.version || name == stored.deleted || stored.varies(expression) {
+		if name == stored.version || name == stored.deleted {
+			continue
+		}
+		if stored.varies(expression) {
+			placesRow := slices.Contains(t.Merged, name) || slices.Contains(t.Placing, name) // a row with another value replaces nothing
+			if isAssignedOnce(name, expression) && !placesRow {
+				o.Differs[name] = "isNotNull(" + s.Quote(name) + ")"
+			}
 			continue
 		}
 		reset := cmp.Or(expression, "defaultValueOfTypeName("+declared+")")
@@ -35,7 +42,15 @@ func (s *server) Overwriting(ctx context.Context, _ *warehouse.Sink, t *warehous
 var (
 	textLiteral     = lazyregexp.New(`'(?:[^'\\]|\\.)*'`)
 	varyingFunction = lazyregexp.New(`(?i)^(now|today|yesterday|utc_?timestamp|current|generate|rand|hostName|dictGet|joinGet)\w*\($`)
+	randomCall      = lazyregexp.New(`(?i)\b(generate|rand)\w*\(`)
+	creationName    = lazyregexp.New(`(?i)creat|first`)
 )
+
+// isAssignedOnce reports whether a default that varies is meant to stay with its row: a generated ID, or the time of its creation. Only
+// the name tells that from the time of the last load, which is meant to change.
+func isAssignedOnce(column, expression string) bool {
+	return randomCall.MatchString(textLiteral.ReplaceAllString(expression, "")) || creationName.MatchString(column)
+}
 
 // varies reports whether a query cannot repeat a default, because that depends on the time, on chance or on a column that the query
 // may not find. Any other default shows whether the server has computed a stored value, or somebody has written it.

@@ -31,6 +31,12 @@ func TestAnUpsertErasesNoValuesUnasked(t *testing.T) {
 	s.Must(s.Writes(one, s.block("table = plain, primary_key = id, support_upsert = true, write_mode = replace")))
 	s.returns("SELECT count(), max(note) = '' FROM plain", "1 1")
 	s.Must(s.Writes(one, s.block("table = own, data_save_mode = DROP_DATA")))
+
+	const generated = " (id Int64, name String, uid UUID DEFAULT generateUUIDv4(), created_at DateTime DEFAULT now()) ENGINE = ReplacingMergeTree"
+	s.sql("CREATE TABLE generated"+generated+" ORDER BY id", "INSERT INTO generated (id) VALUES (1)",
+		"CREATE TABLE events"+generated+" ORDER BY (uid, created_at)", "INSERT INTO events (id) VALUES (1)")
+	s.Fails("would erase the columns uid, created_at, which", s.Writes(one, s.block("table = generated, primary_key = id, support_upsert = true")))
+	s.Must(s.Writes(one, s.block("table = events")))
 }
 
 // A part has the level 0 if the server has not merged it on insert.
