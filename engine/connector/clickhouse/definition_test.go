@@ -51,6 +51,14 @@ func TestCopyKeepsTheDefinition(t *testing.T) {
 	}
 	same(keys, "'visits'", "'visits2'")
 	same(rows, "visits FINAL", "visits2 FINAL")
+
+	s.sql("CREATE TABLE hashes (hash Nullable(FixedString(3))) ENGINE = MergeTree ORDER BY tuple()",
+		"INSERT INTO hashes VALUES (unhex('fd0000')), ('a'), (NULL)", "CREATE TABLE strings (hash Nullable(String)) ENGINE = MergeTree ORDER BY tuple()")
+	s.Must(s.Run("copy", url+"hashes", url+"hashes2", "--strict"))
+	same(columns, "'hashes'", "'hashes2'")
+	same(rows, "hashes", "hashes2")
+	s.Must(s.Run("copy", url+"hashes", url+"strings"))
+	s.returns("SELECT hex(hash) FROM strings ORDER BY hash", `61 FD0000 \N`)
 }
 
 func TestCopyReportsWhatANewTableLacks(t *testing.T) {

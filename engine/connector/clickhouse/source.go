@@ -181,6 +181,10 @@ func (c *client) plan(ctx context.Context, job plugin.Job, opts *option.Values, 
 			meaning.LocalZone = stored.Zone
 		}
 		expression := cast(c.Quote(stored.Name), stored.Type)
+		if job.TargetSystem == pluginName && isFixedString(stored) {
+			column.Accepts = nil
+			expression = textOrBytes(c.Quote(stored.Name))
+		}
 		usual := column.Type
 		if declared != nil && declared.Index(stored.Name) >= 0 {
 			column = retyped(stored, declared.Columns[declared.Index(stored.Name)].Type)
@@ -272,8 +276,15 @@ func readable(stored fit.Column, exact bool) fit.Column {
 	return c
 }
 
-// acceptBytes lets the Strings in a readable column have any bytes, which another ClickHouse stores as they are. A FixedString stays
-// text, because it is read without its trailing NULs.
+func isFixedString(stored fit.Column) bool { return stored.Binary && stored.Accepts != nil }
+
+// textOrBytes returns the values of a FixedString: a text without the NULs that pad it, and anything else with all of its bytes.
+func textOrBytes(column string) string {
+	return fmt.Sprintf("if(isValidUTF8(%s), %s, substring(%[1]s, 1))", column, cast(column, record.Of(record.String)))
+}
+
+// acceptBytes lets the Strings in a readable column have any bytes, which another ClickHouse stores as they are. A nested FixedString
+// stays text, because it is read without its trailing NULs.
 func acceptBytes(c *fit.Column, stored fit.Column) {
 	if isString := stored.Binary && stored.Accepts == nil; isString {
 		c.Accepts = nil
