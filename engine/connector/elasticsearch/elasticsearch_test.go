@@ -210,7 +210,9 @@ func (s server) existingIndexes(t *testing.T) {
 	sh.Must(change("+I 1 a", "+I 2 b", "-D 2 b"))
 	_, err := s.call("POST", "/rolled/_rollover", "")
 	sh.Must(err)
+	sh.Must(change("+I 3 c"))
 	sh.Fails("the alias has several indexes", change("-D 1 a"))
+	sh.Fails("an older index of the alias has a document with the same ID", change("+I 3 d", "+I 1 d"))
 }
 
 func (s server) instants(t *testing.T) {

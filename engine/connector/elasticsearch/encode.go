@@ -108,6 +108,9 @@ func (s *sink) documentsOf(ctx context.Context, task plugin.Task, b *record.Batc
 		for i, c := range kept.Schema.Columns {
 			d.exact = append(d.exact, l.members[i].exactTest(c.Type))
 		}
+		if err := s.reportDoubles(ctx, task, b, d); err != nil {
+			return nil, err
+		}
 		byIndex[string(name)] = d
 	}
 	return byIndex, nil

@@ -31,6 +31,7 @@ type sink struct {
 	ids       documentIDs
 	staging   atomic.Pointer[string]    // see begin
 	swapping  atomic.Pointer[passIndex] // see swapIndex
+	alias     atomic.Pointer[aliasState]
 	merge     atomic.Bool
 	// startMerging is nil unless the engine chooses between replacing and merging.
 	startMerging func()

@@ -68,7 +68,7 @@ func (t *target) misses(ctx context.Context) *report.Difference {
 		Code:    report.ChangesMissed,
 		Origin:  report.Predicted,
 		Cause:   "the alias has several indexes, and updates and deletes reach only the documents in its write index",
-		Remedy:  "write to one index, or name the index by a column that never changes, as in index = \"orders-${month}\"",
+		Remedy:  writeToOneIndex,
 		Example: t.name,
 	}
 }
