@@ -99,6 +99,11 @@ func (s server) copies(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 
+	sh.Must(cmp.Or(s.put("/sorted", `{"settings":{"index.sort.field":"n"},"aliases":{"ranking":{}},"mappings":{"properties":{"n":{"type":"long"}}}}`),
+		s.put("/sorted/_doc/1", `{"n":1}`)))
+	sh.Must(sh.Run("copy", from+"/sorted", from+"/unsorted", "--strict"))
+	sh.Says("lacks parts of the source's definition.*alias ranking, index.sort.field")
+
 	const job = `env { job.mode = BATCH }
 source { %s }
 transform { Sql { query = "select title as heading, upper(code) as code from books" } }

@@ -42,20 +42,60 @@ func (t *table) differences(hits []hit, arrays map[string]int64) (found []report
 var searchParameters = []string{"analyzer", "search_analyzer", "search_quote_analyzer", "normalizer", "copy_to", "null_value",
 	"term_vector", "fielddata"}
 
+// uncopiedSettings would delete the documents of a copy, or cannot precede its mapping.
+var uncopiedSettings = []string{"index.lifecycle.name", "index.plugins.index_state_management.policy_id", "index.sort.field"}
+
+// uncopied returns the parts of an index that a copy does not get. The alias by which a job knows the index is only its name.
+func (d definition) uncopied(knownAs string) (parts []string) {
+	for alias := range d.Aliases {
+		if alias != knownAs {
+			parts = append(parts, "alias "+alias)
+		}
+	}
+	for _, key := range uncopiedSettings {
+		if d.Settings[key] != nil {
+			parts = append(parts, key)
+		}
+	}
+	return parts
+}
+
+// reportUncopied reports what a new index lacks of its originals, unless a template has supplied it.
+func (t *target) reportUncopied(ctx context.Context, originals []blueprint) {
+	var parts []string
+	for _, original := range originals {
+		parts = append(parts, original.uncopied...)
+	}
+	if parts == nil {
+		return
+	}
+	created, _ := t.definitionOf(ctx, t.name) // the parts then count as missing
+	present := created.uncopied("")
+	parts = slices.DeleteFunc(parts, func(part string) bool { return slices.Contains(present, part) })
+	if len(parts) == 0 {
+		return
+	}
+	slices.Sort(parts)
+	t.report(report.Difference{Code: report.ObjectOmitted, Origin: report.Predicted, Strict: report.PassesStrict, Table: t.table.Table(),
+		Example: strings.Join(slices.Compact(parts), ", "),
+		Cause:   "the new index lacks parts of the source's definition",
+		Remedy:  "add the aliases and the lifecycle policy that you need; for a sorted index, create it yourself and copy again"})
+}
+
 // compareWithAll makes the sink compare the first index that it writes with some origins.
 func (s *sink) compareWithAll(origins []*origin) {
 	var once sync.Once
 	s.compareWith = func(ctx context.Context, index string) {
 		once.Do(func() {
 			for _, o := range origins {
-				s.target.reportOmissions(ctx, s.report, o, index)
+				s.target.reportOmissions(ctx, o, index)
 			}
 		})
 	}
 }
 
 // reportOmissions compares the index that a copy writes with its origin. A user who may not see both can still copy.
-func (t *target) reportOmissions(ctx context.Context, tell report.Reporter, o *origin, index string) {
+func (t *target) reportOmissions(ctx context.Context, o *origin, index string) {
 	originals, err := o.blueprints(ctx)
 	written, unread := t.definitionOf(ctx, index)
 	if err = cmp.Or(err, unread); err != nil {
@@ -65,7 +105,7 @@ func (t *target) reportOmissions(ctx context.Context, tell report.Reporter, o *o
 	for _, original := range originals {
 		for _, d := range o.omissions(original, written) {
 			d.Table = t.table.Table()
-			tell(d)
+			t.report(d)
 		}
 	}
 }

@@ -126,7 +126,10 @@ var keptSettings = []string{"index.analysis.", "index.similarity.", "index.max_n
 var keptRoots = []string{"dynamic", "dynamic_templates", "dynamic_date_formats", "date_detection", "numeric_detection", "runtime"}
 
 // blueprint has the mapping and the flat settings of an index, with all parameters.
-type blueprint struct{ Mappings, Settings object }
+type blueprint struct {
+	Mappings, Settings object
+	uncopied           []string // see definition.uncopied
+}
 
 func (d definition) blueprint() blueprint {
 	b := blueprint{Settings: maps.Clone(d.Settings)}
@@ -153,7 +156,9 @@ func (o *origin) blueprints(ctx context.Context) (all []blueprint, _ error) {
 			return nil, fmt.Errorf("read the definition of index %s: %w", t.index, err)
 		}
 		for _, d := range indexes {
-			all = append(all, d.blueprint())
+			b := d.blueprint()
+			b.uncopied = d.uncopied(t.index)
+			all = append(all, b)
 		}
 	}
 	return all, nil

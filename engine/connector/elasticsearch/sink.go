@@ -37,7 +37,6 @@ type sink struct {
 	startMerging func()
 	exactOnly    bool // rounding = REJECT
 	layouts      layouts
-	report       report.Reporter
 	// compareWith is nil unless the rows come from an index. Only its first call has an effect.
 	compareWith func(ctx context.Context, index string)
 }
@@ -55,7 +54,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	s := &sink{index: bulk.ParseTemplate(opts.String("index"), indexColumn.Compiled()),
 		exactOnly: opts.String(plugin.RoundingOption.Key) == plugin.RoundReject}
 	s.target = &target{client: c, name: strings.ToLower(opts.String("index")), table: table, perRow: len(s.index) > 1}
-	s.report = job.Report
+	s.target.report = job.Report
 	s.target.log = job.Log
 	s.target.encoding = newEncoding(job, table)
 	s.target.upgraded = job.Has(release.MappedDates)

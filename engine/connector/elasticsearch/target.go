@@ -23,6 +23,7 @@ import (
 type target struct {
 	*client
 	log       *slog.Logger
+	report    report.Reporter
 	name      string
 	table     *record.Schema
 	origin    *origin  // nil unless the rows come from another index
@@ -88,6 +89,7 @@ func (t *target) create(ctx context.Context, settings object) error {
 		return errors.Join(fmt.Errorf("create the mapping: %w", err), t.call(ctx, "DELETE", indexPath(t.name), nil, nil))
 	}
 	t.announceSubfields(wanted)
+	t.reportUncopied(ctx, originals)
 	return nil
 }
 
