@@ -14,7 +14,8 @@ func TestACopyAddsNoOtherKeysToKeyedRows(t *testing.T) {
 	t.Parallel()
 	b := shared(t)
 	sh := contract.NewShell(t)
-	from, alike, to := b.topic(1), b.topic(1), b.topic(1)
+	from, alike := b.topic(1), b.topic(1)
+	to := b.topic(1)
 	b.produce(&kgo.Record{Topic: from, Key: []byte("1"), Value: []byte(`{"id":1,"n":2}`)},
 		&kgo.Record{Topic: alike, Key: []byte(`{"id":3}`), Value: []byte(`{"id":3,"n":4}`)})
 	copyTopic := func(from string, flags ...string) error {
