@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"seikan/engine/format/changelog"
@@ -47,7 +48,7 @@ type sink struct {
 	ordersByKey bool // the partition of each change follows from its key
 	keyless     bool // nothing keeps the changes of a row in one partition
 	topics      *topics
-	loop        loopCheck
+	namesakes   sync.Map            // the topics that have the name of one that is read, and are in another cluster
 	original    *table              // of a Kafka source whose rows arrive unchanged, or nil
 	defines     bool                // copy_definition
 	retains     bool                // a copy of messages has not set copy_definition, see keepRetention
@@ -85,8 +86,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 		return nil, err
 	}
 	format := findFormat(opts.String("format"))
-	s.original = originalOf(job.Source, table)
-	s.loop.read = s.guardedTopics(job, table)
+	s.original = originalOf(job, table)
 	s.chooseDefinition(opts, format)
 	needsKey := s.columns.needsKey(opts, format.Name())
 	defaultKey := false

@@ -82,9 +82,9 @@ func (s settings) discardsMore(other settings) string {
 	return ""
 }
 
-// originalOf returns the topics of a source from which a sink gets its rows, or nil.
-func originalOf(read plugin.Source, input *record.Schema) *table {
-	from, isKafka := read.(*source)
+// originalOf returns the topics from which a sink gets its rows, or nil.
+func originalOf(job plugin.Job, input *record.Schema) *table {
+	from, isKafka := job.Source.(*source)
 	switch {
 	case !isKafka:
 		return nil

@@ -3,39 +3,22 @@ package kafka
 import (
 	"context"
 	"slices"
-	"sync"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
-	"seikan/engine/plugin"
-	"seikan/engine/record"
 )
 
-// loopCheck keeps a sink from writing to the topics from which it gets its rows.
-type loopCheck struct {
-	read   *table   // nil if the sink may write to any topic
-	others sync.Map // the topics that have the name of one that is read, and are in another cluster
-}
-
-// guardedTopics returns loopCheck.read. Behind a transform that chooses rows, a stream or a sink that routes them may feed some back on
-// purpose, as for a retry.
-func (s *sink) guardedTopics(job plugin.Job, input *record.Schema) *table {
-	if s.original != nil || job.Streaming || s.topic == "" {
-		return s.original
-	}
-	return originalOf(job.Origin, input)
-}
-
-// refuseLoop fails if a topic is one that the job reads.
+// refuseLoop fails if a topic is one that the job reads. Behind a transform that chooses rows, a job may feed some back on purpose, as
+// for a retry.
 func (s *sink) refuseLoop(ctx context.Context, client *kgo.Client, topic string) error {
-	read := s.loop.read
+	read := s.original
 	if read == nil || !read.reads(topic) {
 		return nil
 	}
-	if _, isOther := s.loop.others.Load(topic); isOther {
+	if _, isOther := s.namesakes.Load(topic); isOther {
 		return nil
 	}
 	same, err := s.sharesTopic(ctx, client, read.start.c, topic)
@@ -68,6 +51,6 @@ func (s *sink) sharesTopic(ctx context.Context, client *kgo.Client, other *conne
 	if read[topic].ID == id {
 		return true, nil
 	}
-	s.loop.others.Store(topic, true)
+	s.namesakes.Store(topic, true)
 	return false, nil
 }

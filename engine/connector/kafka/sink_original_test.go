@@ -34,13 +34,12 @@ func TestATopicIsNotCopiedToItself(t *testing.T) {
 		"topic of a row":  run("message_columns { topic = origin }, topic = "+topic, `topic = "${origin}"`),
 		"new topic":       run(fmt.Sprintf(`pattern = true, topic = "%s.*"`, topic), "topic_partitions = 1, topic = "+b.newName(topic+"-all")),
 		"copy with a key": sh.Run("copy", url, url, "--key", "n"),
-		"copy of a query": sh.Run("copy", url, url, "--query", "select n from t where n > 0"),
 	} {
 		if err == nil {
 			t.Errorf("%s: the job has succeeded", name)
 		}
 	}
-	sh.Says("(?s)(its own messages.*){5}")
+	sh.Says("(?s)(its own messages.*){4}")
 	if got, err := b.values(topic, false); got != `{"n":1}`+"\n" {
 		t.Errorf("the topic has %q (%v)", got, err)
 	}
