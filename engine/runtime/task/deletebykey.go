@@ -72,9 +72,14 @@ func withDeletes(in, passed *record.Batch, filter plugin.ColumnCopier) (*record.
 		return nil, err
 	}
 	for row, at := range computed {
-		if at < 0 {
-			out.Kinds[row] = record.Delete
+		if at >= 0 || out.Kinds[row] == record.Delete {
+			continue
 		}
+		if out.Notes == nil {
+			out.Notes = out.CopyNotes()
+		}
+		out.Kinds[row] = record.Delete
+		out.Notes[row].Unpaired = true // the source still has the row, so the delete must not cascade
 	}
 	return out, nil
 }

@@ -43,6 +43,12 @@ func TestAFilterThatDeletesByKey(t *testing.T) {
 		if got := plugintest.Rows(out); !slices.Equal(got, c.want) {
 			t.Errorf("%v: got %v, want %v", c.kinds, got, c.want)
 		}
+		for row, kind := range out.Kinds {
+			isFiltered := c.kinds[out.Ordinal(row)-1] != remove
+			if kind == remove && out.Note(row).Unpaired != isFiltered {
+				t.Errorf("%v: row %d has the note %+v", c.kinds, row, out.Note(row))
+			}
+		}
 		out.Release()
 		in.Release()
 	}

@@ -162,8 +162,8 @@ func (w *writer) units() (out []*unit) {
 		}
 		n := len(u.arrivals)
 		interleaved := n > 0 && u.arrivals[n-1].window == a.window // as when a transform merges tables
-		guardsMoves := a.hasMovedKeys() && len(w.outside.leaving(t.s)) > 0
-		if (interleaved && w.changes) || guardsMoves {
+		guardsDeletes := (a.hasMovedKeys() || a.hasFilteredRows()) && len(w.outside.leaving(t.s)) > 0
+		if (interleaved && w.changes) || guardsDeletes {
 			u.ordered = true
 		}
 		u.arrivals = append(u.arrivals, a)

@@ -66,7 +66,7 @@ func (r *replica) must(err error) {
 }
 
 // window writes changes such as "0 +I|1|∅|a", which begin with the number of their table, as the source of a log does. A final ~ marks the
-// old row of a moved key, and a final ? an update that leaves out the note.
+// old row of a moved key, a final ! a row that has left a filter, and a final ? an update that leaves out the note.
 func (r *replica) window(continues bool, changes ...string) {
 	r.Helper()
 	from := record.Position{Rows: r.at}
@@ -80,11 +80,11 @@ func (r *replica) window(continues bool, changes ...string) {
 			if !found {
 				continue
 			}
-			note := record.RowNote{Moved: strings.HasSuffix(c, "~")}
+			note := record.RowNote{Moved: strings.HasSuffix(c, "~"), Unpaired: strings.HasSuffix(c, "!")}
 			if strings.HasSuffix(c, "?") {
 				note.Unchanged = []int{2}
 			}
-			lines = append(lines, strings.TrimRight(line, "~?"))
+			lines = append(lines, strings.TrimRight(line, "~!?"))
 			ordinals = append(ordinals, from.Rows+int64(i)+1)
 			notes = append(notes, note)
 		}

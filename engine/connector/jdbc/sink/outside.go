@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"slices"
+	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
@@ -20,14 +21,18 @@ type reach struct {
 	*dialect.Reach
 	index  map[string]int // by sink.key
 	chains map[string][]dialect.Chain
+	read   time.Time
 }
+
+// clearFor is how long a table counts as one without chains when rows leave a filter. That may happen in every transaction.
+const clearFor = 5 * time.Second
 
 func readReach(ctx context.Context, conn *sql.Conn, sinks []*sink) (*reach, error) {
 	found, err := dialect.ReadReach(ctx, conn, sinks[0].Dialect, pathsOf(sinks))
 	if err != nil {
 		return nil, err
 	}
-	r := &reach{Reach: found, index: map[string]int{}, chains: map[string][]dialect.Chain{}}
+	r := &reach{Reach: found, index: map[string]int{}, chains: map[string][]dialect.Chain{}, read: time.Now()}
 	for i, s := range slices.Backward(sinks) {
 		r.index[s.key()] = i
 	}
@@ -46,6 +51,11 @@ func (r *reach) leaving(s *sink) []dialect.Chain {
 		r.chains[key] = chains
 	}
 	return chains
+}
+
+// recentlyClear reports whether the target of s had no chains a moment ago. r may be nil.
+func (r *reach) recentlyClear(s *sink) bool {
+	return r != nil && time.Since(r.read) < clearFor && len(r.leaving(s)) == 0
 }
 
 // references returns the foreign keys that refer to the target of s.
@@ -111,11 +121,31 @@ func (w *writer) guardDeletes(ctx context.Context) (err error) {
 	if w.first.repairs {
 		return w.checkRepair(ctx)
 	}
-	if w.first.own != nil || !slices.ContainsFunc(w.arrivals, bufferedBatch.hasMovedKeys) {
+	needsKeys := func(a bufferedBatch) bool {
+		return a.hasMovedKeys() || (a.hasFilteredRows() && !w.outside.recentlyClear(a.table.s))
+	}
+	if w.first.own != nil || !slices.ContainsFunc(w.arrivals, needsKeys) {
 		return nil
 	}
 	w.outside, err = readReach(ctx, w.conn, w.first.siblings())
 	return err
+}
+
+// isFiltered reports whether a delete is that of a row which the source still has, but which no longer reaches the sink.
+func isFiltered(b *record.Batch, row int) bool {
+	return b.Kind(row) == record.Delete && b.Note(row).Unpaired
+}
+
+func (a bufferedBatch) hasFilteredRows() bool {
+	if len(a.table.s.Keys) == 0 {
+		return false
+	}
+	for row := range a.batch.Notes {
+		if isFiltered(a.batch, row) {
+			return true
+		}
+	}
+	return false
 }
 
 func (a bufferedBatch) hasMovedKeys() bool {
@@ -157,7 +187,7 @@ func (w *tableWriter) chainOfRow(ctx context.Context, b *record.Batch, row int) 
 	return dialect.FindChain(ctx, w.conn, w.d, chains, s.Rows()+" WHERE "+s.equals(s.Keys, 0, " AND "), key...)
 }
 
-// keepsOldKey reports whether the old row of a changed key must stay for an outside table, and marks the table if so.
+// keepsOldKey reports whether the old row of a changed key, or a filtered row, must stay for an outside table, and marks the table if so.
 func (w *tableWriter) keepsOldKey(ctx context.Context, b *record.Batch, row int) (bool, error) {
 	c, err := w.chainOfRow(ctx, b, row)
 	if c == nil {

@@ -262,3 +262,17 @@ func TestChangesFollowRoutedRows(t *testing.T) {
 		})
 	}
 }
+
+func TestARowThatLeavesAFilterDeletesNoOutsideRows(t *testing.T) {
+	withForeignKeys(t, func(t *testing.T, db string) {
+		jdbctest.Exec(t, db, tableFor("users"), childOf("notes", "users", "CASCADE"),
+			"INSERT INTO users VALUES (1, 0, 'a'), (2, 0, 'b'), (3, 0, 'c')", "INSERT INTO notes VALUES (7, 2, 'x'), (8, 3, 'y')")
+		m := newMarkedMirror(t, db, "users")
+		m.must(m.apply("0 -D|1|0|a!", "0 -D|3|0|c"))
+		m.marked("")
+		m.must(m.apply("0 -D|2|0|b!", "0 +I|4|0|d"))
+		m.marked("notes")
+		m.has("users", "2|0|b 4|0|d")
+		m.has("notes", "7|2|x")
+	})
+}

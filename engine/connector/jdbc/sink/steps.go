@@ -17,7 +17,7 @@ import (
 type step struct {
 	spans   []span
 	deletes bool
-	move    bool // the only span is the old row of an update of a key to which others may refer
+	move    bool // the only span is a row of which movesKey is true
 
 	cascades []*record.Cascade // of all its rows, see cascades.go
 }
@@ -103,8 +103,12 @@ func (u *unit) steps() (out []*step) {
 	return out
 }
 
-// movesKey reports whether a delete is the old row of an update of a key to which other rows may refer.
+// movesKey reports whether a delete is the old row of an update to which other rows may refer: the update has changed its key, or
+// has moved it out of a filter.
 func (w *tableWriter) movesKey(b *record.Batch, row int) bool {
+	if isFiltered(b, row) {
+		return len(w.s.Keys) > 0 && len(w.outside.leaving(w.s)) > 0
+	}
 	isUpdate := b.BeginsUpdate(row) && row+1 < b.Rows()
 	if !isUpdate || len(w.s.Keys) == 0 {
 		return false
@@ -116,7 +120,7 @@ func (w *tableWriter) updatesKeys() bool { return w.s.Upserts() && w.holder == n
 
 // moveOrKeep handles a row of which movesKey is true. It returns false if the row is to be deleted.
 func (w *tableWriter) moveOrKeep(ctx context.Context, b *record.Batch, row int) (bool, error) {
-	if w.updatesKeys() {
+	if w.updatesKeys() && !isFiltered(b, row) {
 		if moved, err := w.moveRow(ctx, b, row); moved || err != nil {
 			return moved, err
 		}
