@@ -21,6 +21,7 @@ type link struct {
 type tableRelations struct {
 	link       *link        // nil if the table is not tied
 	same       *tableWriter // the first table with the same target
+	merges     bool         // it is that table for others
 	depth      int          // greater than that of the tables it refers to, except in a cycle
 	refers     bool         // it refers to a table of the writer
 	referenced bool         // a table of the writer refers to it
@@ -62,6 +63,7 @@ func (w *writer) tieSharedTargets() {
 		}
 		t.tableRelations = tableRelations{same: first[name]}
 		if t.same != t {
+			t.same.merges = true
 			w.joinLinks(t.same, t)
 		}
 	}
@@ -142,6 +144,8 @@ type unit struct {
 	tables   []*tableWriter
 	arrivals []bufferedBatch
 	ordered  bool // it is written in steps
+
+	lastChanges map[rowKey]keyChange // set by steps
 }
 
 // units divides the waiting tables, in the order of their first rows.

@@ -65,6 +65,7 @@ func (u *unit) steps() (out []*step) {
 		keyers[i] = dialect.Keyer(a.batch, a.table.s.Keys)
 	}
 	last := map[rowKey]keyChange{}
+	u.lastChanges = last
 	spanOf := map[int]int{} // for each arrival, its index in the spans of the current step
 	var current *step       // nil if the next change must begin a step
 	var buf []byte
@@ -76,7 +77,11 @@ func (u *unit) steps() (out []*step) {
 		before, seen := last[key]
 		seen = seen && len(t.s.Keys) > 0
 		inOtherTable := seen && u.arrivals[before.arrival].table != t
-		if deletes && inOtherTable && !before.deleted { // the row has moved to the other table, which inserted it first
+		hasMoved := inOtherTable && !before.deleted
+		if deletes && !seen {
+			hasMoved = u.writer.owners.isOthers(key, t)
+		}
+		if deletes && hasMoved { // to another table, which inserted the row first; see shards.go
 			current = nil
 			continue
 		}

@@ -40,6 +40,9 @@ func (w *writer) commit(ctx context.Context, only *unit) error {
 	for tries := 1; ; tries++ {
 		err := tx.write(ctx)
 		if err == nil {
+			for _, u := range tx.units {
+				u.noteOwners()
+			}
 			return nil
 		}
 		if tries > w.first.retries || w.d.Classify(err) != dialect.Locked {

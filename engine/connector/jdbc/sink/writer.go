@@ -51,6 +51,7 @@ type writer struct {
 	continues bool            // the buffered rows end within a transaction of the source
 	cut       bool            // that transaction has exceeded transactionBytes
 	tied      bool            // the ties of the tables are known
+	owners    keyOwners       // see shards.go
 
 	postponed bool   // see postponeLinked
 	log       string // the split for which the holders are known, see heldrows_changes.go
