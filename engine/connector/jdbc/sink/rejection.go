@@ -69,7 +69,9 @@ func (w *tableWriter) reject(b *record.Batch, row int, err error) {
 			err, advice.Table(w.s.Input.Table()), advice.Column(name))
 		err = advice.AddColumnType(err, "%s", fit.TextInNewTarget)
 	}
-	if w.strategies.has(upsertInPlace) && w.d.Duplicate(err) {
+	if w.s.block.unordered && w.s.Upserts() && w.d.Duplicate(err) {
+		err = advice.Errorf("%w; %s", err, dropUniqueKey)
+	} else if w.strategies.has(upsertInPlace) && w.d.Duplicate(err) {
 		err = advice.Errorf("%w; %s", err, advice.New(notExchanged))
 	}
 	if w.d.Duplicate(err) || strings.Contains(refused.Message, "UNIQUE constraint failed") { // SQLite has another code for a primary key

@@ -86,6 +86,11 @@ func (w *writer) adoptUnchecked(t *tableWriter, s strategy) {
 	}
 }
 
+// dropUniqueKey is the remedy for a unique value that two rows have only because the change of one is still on its way. Deleting
+// the other row could lose it, because it may be the newer one.
+var dropUniqueKey = advice.New("partitions have no common order, so a value that moves to another row can arrive before the old row " +
+	"gives it up; drop the unique index in the target, and resume the job")
+
 var dropCascade = advice.Define("compare the tables with the source database; drop the foreign key in the target, and copy the topics to empty tables")
 
 // suspendCascades keeps the waiting deletes from cascading, or reports that they do.
