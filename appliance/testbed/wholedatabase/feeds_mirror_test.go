@@ -190,6 +190,21 @@ func TestP16AMirrorNoticesAnOlderDumpOfItsTarget(t *testing.T) {
 	target.expect(userIDs, "1, 2")
 }
 
+func TestP16AMirrorNoticesARestoreWhileItRuns(t *testing.T) {
+	t.Parallel()
+	source, target := followed(t, "mariadb"), newDatabase(t, "postgres", "")
+	follow(t, t.TempDir(), mirrorArgs(source.url, target.url), syscall.SIGINT, func() {
+		source.run("INSERT INTO users VALUES (2)")
+		target.arrives(userIDs, "1, 2")
+		target.run("CREATE TABLE dump AS TABLE seikan_ledger")
+		source.run("INSERT INTO users VALUES (3)")
+		target.arrives(userIDs, "1, 2, 3")
+		target.run("DELETE FROM users WHERE id = 3; DELETE FROM seikan_ledger; INSERT INTO seikan_ledger TABLE dump")
+		source.run("INSERT INTO users VALUES (4)")
+		target.arrives(userIDs, "1, 2, 3, 4")
+	})
+}
+
 func TestP17ARehearsalInACopyOfTheTargetLeavesTheMirrorAlone(t *testing.T) {
 	t.Parallel()
 	source, target := followed(t, "postgres"), newDatabase(t, "sqlite", "")

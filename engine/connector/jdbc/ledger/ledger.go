@@ -36,6 +36,7 @@ type ledgerRow struct {
 	table, split string
 	at           record.Position
 	rows         int64 // number of rows written up to at
+	committed    int64 // at.Rows in the ledger, as far as this attempt knows
 	stored       bool  // the ledger has the row, and this attempt owns it
 	moved        bool  // see splitPositions.moved
 }
@@ -129,6 +130,7 @@ func (l *Ledger) own(ctx context.Context, conn *sql.Conn, split string, selectio
 		case attempt < l.attempt: // inserted since the UPDATE
 			return nil, dialect.ErrRaced
 		}
+		r.committed = r.at.Rows
 		found[r.table] = r
 	}
 	return found, dialect.Failed(l.d, rows.Err(), statement)
@@ -221,8 +223,9 @@ func (l *Ledger) store(ctx context.Context, conn *sql.Conn, rows []*ledgerRow) e
 	return nil
 }
 
+// update leaves a position that has gone back, because that is the only evidence of a restore to a time within this attempt.
 func (l *Ledger) update(ctx context.Context, conn *sql.Conn, r *ledgerRow) (sql.Result, error) {
-	where, args := l.where(l.values(r), append(l.key(r), "attempt =", l.attempt)...)
+	where, args := l.where(l.values(r), append(l.key(r), "attempt =", l.attempt, "position_rows >=", r.committed)...)
 	statement := fmt.Sprintf("UPDATE %s SET position_rows = %s, token = %s, done = %s, written_rows = %s, %s = %s%s",
 		l.d.Quote(l.name), l.d.Parameter(1), l.d.Parameter(2), l.d.Parameter(3), l.d.Parameter(4), l.sessionColumn(), l.d.Parameter(5), where)
 	result, err := conn.ExecContext(ctx, statement, args...)
@@ -240,21 +243,25 @@ func (l *Ledger) lock(ctx context.Context, conn *sql.Conn, r *ledgerRow) error {
 	return l.checkUpdated(ctx, conn, r, result)
 }
 
-// checkUpdated fails with ErrFenced if update has not found the row.
+// checkUpdated fails if update has not found the row: with ErrFenced, unless the row has an older position of this attempt.
 func (l *Ledger) checkUpdated(ctx context.Context, conn *sql.Conn, r *ledgerRow, result sql.Result) error {
 	if n, err := result.RowsAffected(); err != nil || n == 1 {
 		return err
 	}
 	where, args := l.where(nil, l.key(r)...)
-	statement := "SELECT attempt FROM " + l.d.Quote(l.name) + where
-	var owner int64
-	if err := conn.QueryRowContext(ctx, statement, args...).Scan(&owner); err != nil && err != sql.ErrNoRows {
+	statement := "SELECT attempt, position_rows FROM " + l.d.Quote(l.name) + where
+	var owner, position int64
+	if err := conn.QueryRowContext(ctx, statement, args...).Scan(&owner, &position); err != nil && err != sql.ErrNoRows {
 		return dialect.Failed(l.d, err, statement)
 	}
-	if owner == l.attempt { // MySQL may count only the rows that an UPDATE changes
-		return nil
+	if owner != l.attempt {
+		return l.fenced(r, owner)
 	}
-	return l.fenced(r, owner)
+	if position < r.committed {
+		const text = "the target was restored or has failed over: ledger table %s has split %q up to row %d, although the job has committed row %d"
+		return fmt.Errorf(text, l.name, r.split, position, r.committed)
+	}
+	return nil // MySQL may count only the rows that an UPDATE changes
 }
 
 // texts returns the distinct values of a column in the selected rows, without null.

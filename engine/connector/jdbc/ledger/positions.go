@@ -215,6 +215,7 @@ func (p *Positions) Committed() {
 	for _, s := range p.changed {
 		for _, row := range s.moved {
 			row.moved, row.stored = false, true
+			row.committed = row.at.Rows
 		}
 		s.moved = s.moved[:0]
 		if s.done {
