@@ -192,10 +192,11 @@ type ResolvedSink struct {
 	Clearer       Clearer
 
 	// Changes of tables.
-	TableAlterer   TableAlterer
-	TableRenamer   TableRenamer
-	SchemalessSink SchemalessSink
-	Dropper        Dropper
+	TableAlterer    TableAlterer
+	TableRenamer    TableRenamer
+	SchemalessSink  SchemalessSink
+	Dropper         Dropper
+	OrphanCommitter OrphanCommitter
 
 	// Counting and verifying.
 	CountedSink    CountedSink
@@ -240,6 +241,7 @@ func ResolveSink(s Sink) ResolvedSink {
 	out.TableRenamer, _ = s.(TableRenamer)
 	out.SchemalessSink, _ = s.(SchemalessSink)
 	out.Dropper, _ = s.(Dropper)
+	out.OrphanCommitter, _ = s.(OrphanCommitter)
 	out.CountedSink, _ = s.(CountedSink)
 	out.StagedCounter, _ = s.(StagedCounter)
 	out.ReadableSink, _ = s.(ReadableSink)

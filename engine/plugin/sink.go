@@ -166,6 +166,13 @@ type WithholdingSink interface {
 	StillStaged(ctx context.Context, task Task, commits []State) (bool, error)
 }
 
+// OrphanCommitter is a Sink that can commit the work of another table of its block, which the job has lost since the checkpoint.
+type OrphanCommitter interface {
+	// CommitOrphans is Committer.Commit for that table. It returns false if it cannot find the target of the commits, which may be
+	// those of another plugin.
+	CommitOrphans(ctx context.Context, task Task, table string, commits []State) (bool, error)
+}
+
 // Examiner is a Sink that describes its target without changing it.
 type Examiner interface {
 	// Examine returns what it has found so far if it fails.

@@ -73,14 +73,16 @@ func renameBeforeCommit(t *testing.T, from, to server) {
 	from.run(t, "CREATE TABLE parts (id int PRIMARY KEY); INSERT INTO parts VALUES (1), (2)")
 	printed, err := testbed.Command(t, s.Dir, "copy", from.url(), to.url(), "--follow", "--print").Output()
 	job := s.File(".conf", must(t, string(printed), err)+"env { checkpoint.interval = 200 }")
-	s.Must(s.KilledAt("iceberg.commit", 0, "run", job))
+	s.Must(s.KilledAt("iceberg.commit", 1, "run", job)) // the first commit only begins the copy
 	from.run(t, "ALTER TABLE parts RENAME TO items")
 	s.Start("run", job, "--restore", "last")
 	wait.Arrived(t, "the rows have arrived under the new name", func() bool {
 		sum, _ := to.try("SELECT sum(id) FROM items") // it may not exist yet
 		return sum == "3\n"
 	})
-	s.Says("the last changes to its target are not committed")
+	if sum, err := to.try("SELECT sum(id) FROM parts"); sum != "3\n" {
+		t.Errorf("the old target has the sum %q: %v", sum, err)
+	}
 }
 
 func startLakeReaders(t *testing.T, catalogURL string) *lakes.Session {

@@ -31,6 +31,8 @@ type commit struct {
 	// Withheld is the provisional checkpoint that ended the steps, if any. It orders the changes of a split that has moved to
 	// another writer.
 	Withheld int64 `json:"withheld,omitempty"`
+	// Target is zero before release 0.6.0, and if the writer has not loaded the table.
+	Target commitTarget `json:"target,omitzero"`
 }
 
 // order returns the checkpoint that ended the steps.

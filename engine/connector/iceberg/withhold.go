@@ -36,7 +36,11 @@ func (o *output) prepared(task plugin.Task, barrier record.Barrier) (out plugin.
 	if barrier.Provisional {
 		version = keepVersion
 	}
+	uuid := cmp.Or(o.uuid, o.restored)
 	for _, c := range o.unpublished {
+		if uuid != "" {
+			c.Target = commitTarget{Namespace: o.name.Namespace, Table: o.name.Table, Branch: o.branch, UUID: uuid}
+		}
 		c.Stream = streamOf(task)
 		c.Checkpoint = barrier.Checkpoint
 		c.Time = task.Now().UnixMilli()
@@ -49,7 +53,6 @@ func (o *output) prepared(task plugin.Task, barrier record.Barrier) (out plugin.
 	if !barrier.Provisional {
 		o.unpublished = nil
 	}
-	uuid := cmp.Or(o.uuid, o.restored)
 	if o.unpublished != nil {
 		out.Writer.Version = withheldVersion
 		out.Writer.Data, err = json.Marshal(withheldState{Table: uuid, Commits: o.unpublished})

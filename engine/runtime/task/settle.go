@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/runtime/checkpoint"
 )
@@ -19,6 +21,10 @@ func (pc *PipelineCoordinator) Settle(ctx context.Context) error {
 	m := pc.cfg.Manifest
 	if pc.cfg.DiscardUnrecorded != nil {
 		pc.cfg.DiscardUnrecorded(ctx)
+	}
+	committed, err := pc.commitOrphans(ctx)
+	if err != nil {
+		return err
 	}
 	if m.RunID != "" && m.RunID != pc.cfg.Task.RunID {
 		if err := pc.settleEarlierRun(ctx, m.RunID); err != nil {
@@ -32,6 +38,9 @@ func (pc *PipelineCoordinator) Settle(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	for _, key := range committed {
+		delete(orphans, key)
+	}
 	if len(orphans) > 0 && !m.Acknowledged {
 		// The checkpoint stays unacknowledged, because another restore from it may find the tables again.
 		return pc.abandonCommits(orphans)
@@ -43,6 +52,41 @@ func (pc *PipelineCoordinator) Settle(ctx context.Context) error {
 		return fmt.Errorf("acknowledge the commits of checkpoint %d: %w", m.Checkpoint, err)
 	}
 	return nil
+}
+
+// commitOrphans commits the work of the tables that the job has lost, as far as their sinks can, and returns these tables. It must
+// precede Recover, by which another table with the same target would remove that work.
+func (pc *PipelineCoordinator) commitOrphans(ctx context.Context) (committed []target, _ error) {
+	m, sinks := pc.cfg.Manifest, pc.Sinks()
+	if m.Acknowledged {
+		return nil, nil
+	}
+	for key, commits := range byTarget(m.Commits) {
+		if key.sink >= len(sinks) {
+			continue
+		}
+		s := sinks[key.sink]
+		isPlanned := slices.ContainsFunc(s.Tables, func(t plan.SinkTable) bool { return t.Table == key.table })
+		if isPlanned || len(s.Tables) == 0 || s.Tables[0].OrphanCommitter == nil {
+			continue
+		}
+		states, err := pc.StateBlobs().LoadCommits(ctx, commits)
+		if err != nil {
+			return nil, inVertex(s.Action, err)
+		}
+		found, err := s.Tables[0].OrphanCommitter.CommitOrphans(ctx, pc.Task(s.Action), key.table, states)
+		if err != nil {
+			return nil, pc.atSink(pc.uncommittedError(s.Action, err), key.sink)
+		}
+		if found {
+			committed = append(committed, key)
+		}
+	}
+	return committed, nil
+}
+
+func (pc *PipelineCoordinator) uncommittedError(action string, err error) error {
+	return advice.Errorf("%s: commit the uncommitted work of checkpoint %d: %w", advice.Vertex(action), pc.cfg.Manifest.Checkpoint, err)
 }
 
 // openCommitters opens the committer of each table that has one.
@@ -80,8 +124,7 @@ func (pc *PipelineCoordinator) recoverCommits(ctx context.Context) (map[target][
 		err = c.Committer.Recover(ctx, states)
 		failpoint.Point("recover.after")
 		if err != nil {
-			err = advice.Errorf("%s: commit the uncommitted work of checkpoint %d: %w", advice.Vertex(action), m.Checkpoint, err)
-			return nil, pc.atSink(err, key.sink)
+			return nil, pc.atSink(pc.uncommittedError(action, err), key.sink)
 		}
 		delete(uncommitted, key)
 	}
