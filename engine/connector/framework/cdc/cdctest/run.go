@@ -85,6 +85,12 @@ func StartCutover(t testing.TB, name, block string, from *Saved) *Run {
 	return start(t, Job, task, name, block, from)
 }
 
+// StartTask is Start from the beginning, for a task of the test's own.
+func StartTask(t testing.TB, task plugin.Task, name, block string) *Run {
+	t.Helper()
+	return start(t, Job, task, name, block, nil)
+}
+
 func start(t testing.TB, job plugin.Job, task plugin.Task, name, block string, from *Saved) *Run {
 	t.Helper()
 	source, err := New(t, job, name, block)
@@ -191,16 +197,21 @@ func (r *Run) Step() ([]string, error) {
 // LaterWrites lets a cutover catch up, and returns the writes that have followed.
 func (r *Run) LaterWrites() map[string]int64 {
 	r.t.Helper()
-	for !r.CaughtUp {
-		if _, err := r.Step(); err != nil {
-			r.t.Fatal(err)
-		}
-	}
-	writes, err := plugin.ResolveEnumerator(r.enumerator).ChangeEnumerator.LaterWrites(r.t.Context())
+	writes, err := r.TryLaterWrites()
 	if err != nil {
 		r.t.Fatal(err)
 	}
 	return writes
+}
+
+// TryLaterWrites is LaterWrites for a test that expects an error.
+func (r *Run) TryLaterWrites() (map[string]int64, error) {
+	for !r.CaughtUp {
+		if _, err := r.Step(); err != nil {
+			return nil, err
+		}
+	}
+	return plugin.ResolveEnumerator(r.enumerator).ChangeEnumerator.LaterWrites(r.t.Context())
 }
 
 // Checkpoint saves the state, and tells the reader that it is safe.
