@@ -76,15 +76,35 @@ func TestAnOpenTransactionIsALaterWrite(t *testing.T) {
 			"UPDATE t SET id = 2":         {s.name + ".public.t": 0},
 			"INSERT INTO part VALUES (2)": {s.name + ".public.t": 0},
 			"ALTER TABLE t ATTACH PARTITION loose FOR VALUES FROM (100) TO (200)": {s.name + ".public.t": 0},
-			"DELETE FROM t WHERE id = 2":                                          nil,
-			"INSERT INTO other SELECT id FROM t":                                  nil,
-			"SELECT id FROM t WHERE id = 1 FOR UPDATE":                            nil,
+			"TRUNCATE t":                               {s.name + ".public.t": 0},
+			"ALTER TABLE t ADD n int DEFAULT 1":        {s.name + ".public.t": 0},
+			"CREATE TABLE unlisted (id int)":           nil,
+			"DELETE FROM t WHERE id = 2":               nil,
+			"INSERT INTO other SELECT id FROM t":       nil,
+			"SELECT id FROM t WHERE id = 1 FOR UPDATE": nil,
 		} {
 			run(t, writer, "BEGIN; "+write)
 			wantWrites(t, r, write, want)
 			run(t, writer, "ROLLBACK")
 		}
 		wantWrites(t, r, "after the rollbacks", nil)
+		r.Stop()
+	})
+}
+
+func TestATableThatIsBeingCreatedStopsTheCutoverOfAPattern(t *testing.T) {
+	everywhere(t, func(t *testing.T, s *server) {
+		s.exec("CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t VALUES (1)", "CREATE TEMP TABLE first (id int)")
+		r := cdctest.StartCutover(t, "Postgres-CDC", s.block(`table-pattern = ".*"`), nil)
+		r.Rows(1)
+		wantWrites(t, r, "without a write", nil)
+		s.exec("BEGIN; CREATE TEMP TABLE second (id int PRIMARY KEY)")
+		wantWrites(t, r, "with a temporary table", nil)
+		s.exec("CREATE TABLE late (id int PRIMARY KEY); INSERT INTO late VALUES (1)")
+		_, err := r.TryLaterWrites()
+		s.exec("COMMIT")
+		cdctest.WantError(t, err, "is creating a table")
+		wantWrites(t, r, "after the commit", map[string]int64{s.name + ".public.late": 0})
 		r.Stop()
 	})
 }

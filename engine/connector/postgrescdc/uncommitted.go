@@ -4,19 +4,27 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"time"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
 
-var _ cdc.TransactionLister = (*database)(nil)
+var (
+	_ cdc.TransactionLister = (*database)(nil)
+	_ cdc.CreationLister    = (*database)(nil)
+)
 
 // UncommittedWrites implements cdc.TransactionLister. Any user can read pg_locks, which also has prepared transactions. A
 // transaction gets its ID when it first changes a row. ATTACH PARTITION takes the same lock as autovacuum, which skips partitioned tables.
+// TRUNCATE and ALTER TABLE take the lock with which autovacuum, the only process without a user, shortens a file.
 func (db *database) UncommittedWrites(ctx context.Context, tables []*record.Schema) (written []string, _ error) {
 	const ask = `WITH locks AS (SELECT * FROM pg_locks),
   changed AS (SELECT relation FROM locks
-    WHERE (mode = 'RowExclusiveLock' OR mode = 'ShareUpdateExclusiveLock' AND relation IN (SELECT partrelid FROM pg_partitioned_table))
+    WHERE (mode = 'RowExclusiveLock' OR mode = 'ShareUpdateExclusiveLock' AND relation IN (SELECT partrelid FROM pg_partitioned_table)
+        OR mode = 'AccessExclusiveLock' AND NOT EXISTS (SELECT FROM pg_stat_activity a WHERE a.pid = locks.pid AND a.usesysid IS NULL))
       AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
       AND virtualtransaction IN (SELECT virtualtransaction FROM locks WHERE locktype = 'transactionid'))
 SELECT coalesce(json_agg(w.n - 1), '[]')::text FROM unnest($1::text[]) WITH ORDINALITY w(name, n)
@@ -40,4 +48,25 @@ WHERE to_regclass(w.name) IN (SELECT relation::regclass FROM changed UNION SELEC
 		written = append(written, tables[i].Table())
 	}
 	return written, nil
+}
+
+// AwaitCreations implements cdc.CreationLister. Such a transaction has locked a relation that the catalog does not show yet, and the
+// schema for it.
+func (db *database) AwaitCreations(ctx context.Context) error {
+	const ask = `WITH locks AS (SELECT * FROM pg_locks WHERE database = (SELECT oid FROM pg_database WHERE datname = current_database()))
+SELECT count(*) > 0, coalesce(min(pid), 0) FROM locks
+WHERE locktype = 'relation' AND mode = 'AccessExclusiveLock' AND NOT EXISTS (SELECT FROM pg_class WHERE oid = relation)
+  AND virtualtransaction IN (SELECT virtualtransaction FROM locks
+    WHERE classid = 'pg_namespace'::regclass AND objid NOT IN (SELECT oid FROM pg_namespace WHERE nspname ~ '^pg_'))`
+	policy := retry.Policy{First: 100 * time.Millisecond, Max: 100 * time.Millisecond, Within: 2 * time.Second}
+	return db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
+		return policy.While(ctx, func() (isCreating bool, _ error) {
+			var process int
+			if err := conn.QueryRowContext(ctx, ask).Scan(&isCreating, &process); err != nil || !isCreating {
+				return false, db.conn.Failed(err, ask)
+			}
+			return true, advice.AboutSetup(advice.Errorf("an open transaction of process %d is creating a table, which the copy would lack; "+
+				"commit it or roll it back", process))
+		})
+	})
 }

@@ -22,6 +22,12 @@ type TransactionLister interface {
 	UncommittedWrites(ctx context.Context, tables []*record.Schema) ([]string, error)
 }
 
+// CreationLister is a Database whose transactions can create tables, which its catalog shows only at their commit.
+type CreationLister interface {
+	// AwaitCreations returns when no open transaction is creating a table. It fails if that takes more than a moment.
+	AwaitCreations(ctx context.Context) error
+}
+
 // LaterWrites implements plugin.ChangeEnumerator. It reads the log from where the next section begins, and confirms nothing.
 func (e *enumerator) LaterWrites(ctx context.Context) (writes map[string]int64, err error) {
 	if e.Next == nil {
@@ -35,6 +41,11 @@ func (e *enumerator) LaterWrites(ctx context.Context) (writes map[string]int64, 
 	}
 	if writes, err = e.writtenTables(ctx); err != nil || e.source.pattern == nil {
 		return writes, err
+	}
+	if lister, ok := e.source.db.(CreationLister); ok {
+		if err := lister.AwaitCreations(ctx); err != nil {
+			return nil, err
+		}
 	}
 	var known []string
 	for _, t := range e.source.capture.Tables() {
