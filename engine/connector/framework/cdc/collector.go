@@ -50,6 +50,9 @@ type collector struct {
 // tableRows holds the rows of one table in the current window.
 type tableRows struct {
 	schema   *record.Schema
+	visible  *record.Schema // schema without the excluded columns
+	unread   []int          // the excluded columns, which are not decoded
+	blanked  [][]byte       // see withoutUnread
 	output   output
 	owned    bool // see section.Owned
 	key      []int
@@ -74,6 +77,7 @@ func newCollector(f *follower, log Log) (*collector, error) {
 			return nil, tableError(t.Table(), retry.Permanent(advice.Errorf("table %s: %w", advice.Table(t.Table()), err)))
 		}
 		r := &tableRows{schema: f.reader.source.withMeanings(t), decoder: d, output: f.outputs[i]}
+		r.exclude(f.reader.source.capture.Visible(t))
 		r.misfits, _ = d.(MisfitDecoder)
 		r.owned = f.section.owns(t.Table())
 		r.spared = f.sparedColumns(i)
@@ -273,11 +277,11 @@ func (c *collector) add(r *tableRows, kind record.RowKind, row [][]byte, place *
 	if place != nil {
 		r.places = append(r.places, *place)
 	}
-	if err := r.decoder.Add(row); err != nil {
+	if err := r.decoder.Add(r.withoutUnread(row)); err != nil {
 		r.rejected = append(r.rejected, len(r.kinds)-1)
 		text, cells := r.describe(row)
-		if len(cells) == len(r.schema.Columns) {
-			named := rowname.Row{Schema: r.schema, Key: schemadiff.Key(r.schema), Text: func(i int) string { return cells[i].Text }}
+		if len(cells) == len(r.visible.Columns) {
+			named := rowname.Row{Schema: r.visible, Key: schemadiff.Key(r.visible), Text: func(i int) string { return cells[i].Text }}
 			err = named.Name(err)
 		}
 		c.rejected = append(c.rejected, plugin.DirtyRow{
@@ -300,7 +304,10 @@ func (r *tableRows) describe(row [][]byte) ([]byte, plugin.Cells) {
 	if p, ok := r.decoder.(RowPrinter); ok {
 		return p.RowText(row), nil
 	}
-	cells := plugin.CellsOf(r.schema, func(i int) string { return r.decoder.Text(i, row[i]) })
+	cells := plugin.CellsOf(r.visible, func(i int) string {
+		at := r.schema.Index(r.visible.Columns[i].Name)
+		return r.decoder.Text(at, row[at])
+	})
 	return cells.Text(), cells
 }
 

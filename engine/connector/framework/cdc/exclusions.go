@@ -119,6 +119,34 @@ func (s *source) planShowsExcluded(tables []*record.Schema) bool {
 	})
 }
 
+// exclude notes which columns the job leaves out. The target of a held table may still get one under its former name.
+func (r *tableRows) exclude(visible *record.Schema) {
+	r.visible = r.schema
+	projection := r.output.projection
+	if projection == nil || len(visible.Columns) == len(r.schema.Columns) {
+		return
+	}
+	r.visible = visible
+	for i, c := range r.schema.Columns {
+		if visible.Index(c.Name) < 0 && !slices.Contains(projection.Columns, i) {
+			r.unread = append(r.unread, i)
+		}
+	}
+}
+
+// withoutUnread returns a row in which the excluded values are null, so that none rejects the row or shows in an error. The result is
+// valid until the next call.
+func (r *tableRows) withoutUnread(row [][]byte) [][]byte {
+	if r.unread == nil {
+		return row
+	}
+	r.blanked = append(r.blanked[:0], row...)
+	for _, i := range r.unread {
+		r.blanked[i] = nil
+	}
+	return r.blanked
+}
+
 // likelyRenames pairs the columns that only before has with those that only after has. A pair has one type, and follows the same
 // column.
 func likelyRenames(before, after *record.Schema) (out []record.ColumnChange) {
