@@ -73,13 +73,20 @@ func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, c Cata
 	if p != nil && job.Started {
 		p.log = job.Log
 	}
+	var saved progress
+	if p != nil && !job.Started {
+		if saved, err = savedProgress(ctx, job); err != nil {
+			return nil, nil, err
+		}
+	}
+	isRestored := saved.Tables != nil
 	var capture Capture
 	var tables []CapturedTable
 	listed := false
 	policy := retry.Policy{First: listPause, Max: listPause, Attempts: listAttempts}
 	err = policy.While(ctx, func() (vanished bool, err error) {
 		tables, err = c.List(ctx)
-		if err == nil && p != nil && job.Started {
+		if err == nil && p != nil && (job.Started || isRestored) {
 			tables, err = p.leaveOut(ctx, tables)
 		}
 		listed = err == nil
@@ -94,6 +101,9 @@ func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, c Cata
 	})
 	if !listed {
 		return nil, nil, err
+	}
+	if err == nil && isRestored {
+		err = p.reviewLeftOut(job, &saved)
 	}
 	if err == nil && !job.Started {
 		return capture, p, checkMessageKeys(opts, capture.Tables())
@@ -163,6 +173,29 @@ func (p *Pattern) leaveOut(ctx context.Context, tables []CapturedTable) ([]Captu
 	return tables, err
 }
 
+// reviewLeftOut reports the tables that a restored job leaves out, as it did or would have done while it ran. It refuses the restore if
+// the job has been following one of them.
+func (p *Pattern) reviewLeftOut(job plugin.Job, saved *progress) error {
+	for _, name := range slices.Sorted(maps.Keys(p.leftOut)) {
+		if indexOf(saved.Tables, name) >= 0 && saved.States[name].Failure == "" {
+			return p.leftOut[name]
+		}
+		job.Report(leftOutTable(name, p.leftOut[name]))
+	}
+	return nil
+}
+
+// leftOutTable returns the difference for a matching table that is left out.
+func leftOutTable(table string, why error) report.Difference {
+	return report.Difference{
+		Code:    report.InputSkipped,
+		Table:   table,
+		Cause:   "a table matches table-pattern, but is not copied",
+		Remedy:  "correct the table as the job's log says, or name it in table-exclude-pattern",
+		Example: why.Error(),
+	}
+}
+
 // missesTable reports whether a table was left out because it was not found. p may be nil.
 func (p *Pattern) missesTable(missing func(error) bool) bool {
 	return p != nil && slices.ContainsFunc(slices.Collect(maps.Values(p.leftOut)), missing)
@@ -219,13 +252,7 @@ func (p *Pattern) changes(ctx context.Context, known []string, to report.Reporte
 	}
 	for name, why := range leftOut {
 		if _, before := p.warned.LoadOrStore(name, true); !before {
-			to(report.Difference{
-				Code:    report.InputSkipped,
-				Table:   name,
-				Cause:   "a table matches table-pattern, but is not copied",
-				Remedy:  "correct the table as the job's log says, or name it in table-exclude-pattern",
-				Example: why.Error(),
-			})
+			to(leftOutTable(name, why))
 		}
 	}
 	for _, t := range tables {

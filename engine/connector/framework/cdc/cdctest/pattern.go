@@ -1,11 +1,15 @@
 package cdctest
 
 import (
+	"context"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"seikan/appliance/testbed/wait"
+	"seikan/engine/foundation/report"
+	"seikan/engine/plugin"
 )
 
 // NewTables creates and drops tables while a job runs. block has a table-pattern for the names that begin with "found_".
@@ -46,6 +50,18 @@ func NewTables(t *testing.T, name, block string, exec func(statements ...string)
 
 	saved := r.Checkpoint()
 	r.Stop()
+	restored := Job
+	restored.Saved = func(context.Context, int) (*plugin.State, error) { return &saved.State, nil }
+	restored.Differences = new(report.Set)
+	if _, err := New(t, restored, name, block); err != nil {
+		t.Errorf("a table that the job has left out fails its restore: %v", err)
+	}
+	if found := restored.Differences.List(); len(found) != 1 || !strings.HasSuffix(found[0].Table, "found_without_key") {
+		t.Errorf("the restore reports %v", found)
+	}
+
 	exec("CREATE TABLE found_c (id int PRIMARY KEY)", "DROP TABLE found_b", "CREATE TABLE found_b (id int)")
+	_, err := New(t, restored, name, block)
+	WantError(t, err, "found_b", "no primary key")
 	WantError(t, StartJob(t, running, name, block, saved).Err(), "found_b can no longer be followed", "no primary key")
 }
