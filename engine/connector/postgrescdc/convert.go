@@ -44,6 +44,9 @@ func (s *stream) convert(values []unconverted) (failed map[int]error, err error)
 			return nil
 		case len(values) == 1 && !s.text && s.catalog.isQueryArray(s.ctx, values[0].oid):
 			return convertQueries(values[0].value, func(queries []unconverted) error { return s.catalog.convert(s.ctx, queries, false) })
+		case len(values) == 1 && !s.text && rejected.File == "tsquery.c": // an empty tsquery within another type
+			s.db.text.Store(true)
+			return retry.Transient(advice.Errorf("%s; from here on the log is read as text, which is slower", advice.Value(rejected.Message)))
 		case len(values) == 1:
 			*values[0].value = nil
 			failed[values[0].event] = advice.Errorf("a value in the log does not fit its type, which has changed since: %s",

@@ -26,3 +26,14 @@ CREATE DOMAIN address AS inet; CREATE TABLE t (id int PRIMARY KEY, words word[],
 		}
 	})
 }
+
+func TestAnEmptyQueryArrivesWithinOtherTypes(t *testing.T) {
+	everywhere(t, func(t *testing.T, s *server) {
+		s.exec(`CREATE TYPE search AS (n int, query tsquery); CREATE TYPE span AS RANGE (subtype = tsquery);
+CREATE TABLE t (id int PRIMARY KEY, one search, many search[], bounds span)`, "INSERT INTO t VALUES (0)")
+		r := s.follow(one, nil)
+		r.Rows(1)
+		want := s.rows(`INSERT INTO t VALUES (1, (1, '')::search, ARRAY[(2, '')::search], span('', NULL)) RETURNING *`)
+		same(t, "row", r.Rows(1), "+I|"+want[0])
+	})
+}
