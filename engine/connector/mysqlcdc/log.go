@@ -64,6 +64,11 @@ func (l *log) Next(ctx context.Context, wait time.Duration) (*cdc.Event, error) 
 		l.taken = 0
 		if l.rows != nil {
 			more, err := l.rows.next(&l.out)
+			if more && len(l.rows.t.doubtful) > 0 {
+				if err := l.spellMembers(ctx, l.rows.t, &l.out); err != nil {
+					return nil, err
+				}
+			}
 			if more {
 				return &l.out, nil
 			}

@@ -21,13 +21,18 @@ func enumerated(c record.Column) bool {
 func sameMembers(catalog, logged record.Column) bool {
 	a, b := typeOf(catalog), typeOf(logged)
 	return a.name == b.name && slices.EqualFunc(a.members, b.members, func(catalog, logged string) bool {
-		return catalog == logged || catalog == strings.Map(func(r rune) rune {
-			if r > 0xffff {
-				return '?'
-			}
-			return r
-		}, logged)
+		return catalog == logged || catalog == catalogSpelling(logged)
 	})
+}
+
+// catalogSpelling returns a member as the catalog shows it.
+func catalogSpelling(member string) string {
+	return strings.Map(func(r rune) rune {
+		if r > 0xffff {
+			return '?'
+		}
+		return r
+	}, member)
 }
 
 // keepMembers gives a definition of the catalog the spelling of members that the log has given before.

@@ -34,6 +34,7 @@ func TestRowsHaveTheMembersOfTheirTime(t *testing.T) {
 			for name, test := range map[string]func(t *testing.T, s *server, full bool){
 				"running": membersWhileRunning, "restored": membersAcrossARestore, "stale checkpoint": membersOfAStaleCheckpoint,
 				"spelling": membersAsWritten, "swapped": membersOfASwappedTable, "unlogged": membersThatAreNotLogged,
+				"wide characters": membersThatTheCatalogMisspells,
 			} {
 				t.Run(name, func(t *testing.T) {
 					test(t, databaseOn(t, key, env, "CREATE TABLE t (id int PRIMARY KEY, state enum('open','paid'), roles set('admin','editor'))",
@@ -125,6 +126,17 @@ func membersAsWritten(t *testing.T, s *server, _ bool) {
 		s.exec("TRUNCATE t")
 	}
 	same(t, "members", s.follow("table-names = [t]", saved).Rows(len(want)), want...)
+}
+
+func membersThatTheCatalogMisspells(t *testing.T, s *server, _ bool) {
+	s.exec("DELETE FROM t", "ALTER TABLE t MODIFY state enum('?','a😀','b😁'), MODIFY roles set('a','b😀','c😁')", "INSERT INTO t VALUES (1, '?', '')")
+	r := s.followCopied("table-names = [t]")
+	s.exec("INSERT INTO t VALUES (2, 'a😀', 'a,c😁'), (3, '?', NULL)")
+	same(t, "first rows", r.Rows(2), "+I|2|a😀|a,c😁", "+I|3|?|∅")
+	s.exec("BEGIN; INSERT INTO t VALUES (4, 'b😁', ''); DELETE FROM t WHERE id = 4; COMMIT")
+	r.Rows(2)
+	s.exec("INSERT INTO t VALUES (5, 'b😁', 'b😀,c😁')")
+	same(t, "a member that no row had", r.Rows(1), "+I|5|b😁|b😀,c😁")
 }
 
 func membersOfASwappedTable(t *testing.T, s *server, _ bool) {

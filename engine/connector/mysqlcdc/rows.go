@@ -39,8 +39,9 @@ type table struct {
 	texts    []textDecoder // nil for UTF-8
 	unsigned []bool
 	members  [][]string // of ENUM and SET columns
-	wire     []format   // as the log has the columns
-	place    []int      // of these columns in the schema; -1 for hidden ones
+	doubtful []doubtfulMember
+	wire     []format // as the log has the columns
+	place    []int    // of these columns in the schema; -1 for hidden ones
 	before   [][]byte
 	after    [][]byte
 

@@ -142,6 +142,7 @@ func (t *table) fit(ctx context.Context, db *database, m *tableMap) error {
 	t.texts = make([]textDecoder, n)
 	t.unsigned = make([]bool, n)
 	t.members = make([][]string, n)
+	t.doubtful = nil
 	t.before = make([][]byte, n)
 	t.after = make([][]byte, n)
 	for i, f := range m.visible() {
@@ -151,6 +152,9 @@ func (t *table) fit(ctx context.Context, db *database, m *tableMap) error {
 		t.place[i] = at
 		t.formats[at] = f
 		t.members[at] = typ.members
+		if f.members == nil {
+			t.doubtMembers(db, at)
+		}
 		t.unsigned[at] = f.unsigned
 		if !m.signed {
 			t.unsigned[at] = typ.unsigned
