@@ -56,11 +56,16 @@ var plainText = lazyregexp.New(`(?i)^([a-z ]*(char|text)|$)`)
 // onlyWidens reports whether the input column c has merely gained room for longer values of the same kind.
 func (s *Table) onlyWidens(c record.Column) bool {
 	was, known := s.former[c.Name]
+	return known && hasRoomFor(c, was.Column)
+}
+
+// hasRoomFor reports whether c holds the values of a column, and differs from it at most in its room for longer ones.
+func hasRoomFor(c, was record.Column) bool {
 	from, to := was.Type.Kind, c.Type.Kind
 	sameKind := from == to || (from.Integer() && to.Integer())
 	sameRules := was.Content == c.Content && was.Collation == c.Collation && was.Native == c.Native
 	isPlain := to != record.String || (plainText.MatchString(was.Source) && plainText.MatchString(c.Source) && c.Numeral == nil)
-	return known && sameKind && sameRules && isPlain && typemap.Holds(typemap.Describe(c), typemap.Describe(was.Column)) == typemap.Yes
+	return sameKind && sameRules && isPlain && typemap.Holds(typemap.Describe(c), typemap.Describe(was)) == typemap.Yes
 }
 
 // keepsType reports whether a stored column has no use for the room that the input column c has gained. It has more already, or it

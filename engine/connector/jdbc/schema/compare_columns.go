@@ -25,6 +25,7 @@ type columnPair struct {
 
 	// The user has added these to a table that the copy has created, see findKept.
 	keepsNotNull bool
+	keepsType    bool
 	keeps        []dialect.ClauseKind
 }
 
@@ -159,7 +160,8 @@ func (t *tableComparison) alteration(p *columnPair, edit dialect.ColumnEdit) []s
 	c := p.stored
 	c.NotNull = p.want.NotNull || p.keepsNotNull
 	c.Comment = t.wantedComment(p)
-	if t.hasOtherNativeType(p) {
+	retypes := edit.Action == dialect.SetType || edit.Action == dialect.SetTypeThroughText
+	if t.hasOtherNativeType(p) && (retypes || !p.keepsType) {
 		c.Origin = p.want.Origin
 		c.Content = p.want.Content
 		if p.input >= 0 {
@@ -180,7 +182,6 @@ func (t *tableComparison) alteration(p *columnPair, edit dialect.ColumnEdit) []s
 	}
 	edit.Result = dialect.DefinedColumn{Column: c, Clauses: clauses}
 	statements := t.ddl().AlterColumn(t.table.Path, edit)
-	retypes := edit.Action == dialect.SetType || edit.Action == dialect.SetTypeThroughText
 	if retypes && slices.Contains(p.keeps, dialect.Default) && t.d.Abilities().Redefiner == nil { // the new type has dropped it
 		statements = append(statements, t.defaultAgain(c, p.has[dialect.Default])...)
 	}
@@ -272,7 +273,7 @@ func (t *tableComparison) compareType(p *columnPair) {
 	about := "the type of column " + p.want.Name
 	want, has := t.defined.from.Abilities().Native.ComparedType(p.want), t.ddl().ComparedType(p.stored)
 	if t.hasOtherNativeType(p) {
-		f := finding{Difference: unequal(about, want+spaced(p.want.Collation), has+spaced(p.stored.Collation)), about: about}
+		f := finding{Difference: unequal(about, want+spaced(p.want.Collation), has+spaced(p.stored.Collation)), about: about, kept: p.keepsType}
 		old := cmp.Or(p.has[dialect.Default], p.has[dialect.AutoIncrement])
 		f.statements = t.alteration(p, dialect.ColumnEdit{Action: dialect.SetType, Old: old})
 		f.otherwise = t.alteration(p, dialect.ColumnEdit{Action: dialect.SetTypeThroughText, Old: old})

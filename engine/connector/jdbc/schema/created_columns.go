@@ -124,6 +124,8 @@ func (t *tableComparison) findKept(p *columnPair) {
 	made := t.created.partsOf(t.name, p.stored.Name)
 	sourceHadNotNull := p.want.NotNull || t.table.Input.Columns[p.input].NotNull
 	p.keepsNotNull = p.stored.NotNull && !sourceHadNotNull && !slices.Contains(made, notNull)
+	// The target has followed each change of a type in the source, so more room is the user's.
+	p.keepsType = t.defined.follows && hasRoomFor(p.stored, p.want) && !hasRoomFor(p.want, p.stored)
 	for _, kind := range []dialect.ClauseKind{dialect.Default, dialect.AutoIncrement, dialect.OnUpdate} {
 		has, present := p.has[kind]
 		want, wanted := p.wanted[kind]
