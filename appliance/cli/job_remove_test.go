@@ -9,7 +9,10 @@ import (
 	"os"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
+
+	"seikan/appliance/testbed/wait"
 )
 
 func TestRemovingAJobDropsOnlyItsOwnSlot(t *testing.T) {
@@ -54,6 +57,36 @@ sink { Jdbc { url = "jdbc:sqlite:%[1]s.db", generate_sink_sql = true, table = t 
 		t.Errorf("slots and publications: %s", got)
 	}
 	h.says(0, `^\[\]`, "job", "saved", "-m", "cluster", "-o", "json")
+}
+
+func TestRemovingAJobDropsItsSlotAlthoughAnAdministratorOwnsThePublication(t *testing.T) {
+	h := newHunt(t)
+	reader := fmt.Sprint("slot_reader_", os.Getpid())
+	source := newPostgres(t, "read_only", `CREATE TABLE orders (id int PRIMARY KEY); INSERT INTO orders VALUES (1); GRANT SELECT ON orders TO PUBLIC;
+		CREATE PUBLICATION admins FOR TABLE orders; CREATE ROLE `+reader+` LOGIN REPLICATION PASSWORD 'reader-secret'`)
+	t.Cleanup(func() { source.exec("DROP ROLE " + reader) })
+	paused := func(name string) (remove []string) {
+		h.file(name+".conf", fmt.Sprintf(`env { job.name = %s, job.mode = STREAMING, checkpoint.interval = 200 }
+source { Postgres-CDC { %s, username = %s, password = reader-secret, table-names = [orders], slot.name = %s, debezium { publication.name = admins } } }
+sink { Console {} }`, name, source.options, reader, source.name))
+		p := h.begin(h.command("run", name+".conf"))
+		p.waitPrinted("rowIndex=1")
+		return pausedWith(p, syscall.SIGTERM)
+	}
+	h.says(0, "was dropped", paused("alone")...)
+	source.expectHeld("", "admins")
+
+	// Another job has created the slot again, so the record of the first one proves nothing.
+	removeFirst := paused("first")
+	wait.For(t, "the slot is dropped", func() bool {
+		return source.value("SELECT count(pg_drop_replication_slot(slot_name))::text FROM pg_replication_slots "+
+			"WHERE database = current_database() AND NOT active") == "1"
+	})
+	removeSecond := paused("second")
+	h.says(0, "no recorded owner", removeFirst...)
+	source.expectHeld(source.name, "admins")
+	h.says(0, "was dropped", removeSecond...)
+	source.expectHeld("", "admins")
 }
 
 func TestASlotThatCannotBeDroppedYetIsRetried(t *testing.T) {

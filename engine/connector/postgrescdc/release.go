@@ -59,6 +59,7 @@ func replicationSlot(job plugin.Job, opts *option.Values) (plugin.ReplicationSlo
 	if err != nil {
 		return plugin.ReplicationSlot{}, err
 	}
+	db.notes = job.JobNotes
 	return plugin.ReplicationSlot{
 		Name:          db.slot,
 		Server:        db.server(),
@@ -92,6 +93,13 @@ FROM pg_replication_slots WHERE slot_name = $1 AND database = current_database()
 		s, err := db.slotState(ctx, conn)
 		found.Owner = s.owner.job
 		found.DropsPublication = db.publishesOnlyForSlot(s)
+		if err != nil || found.Owner != "" || s.markable || db.notes == nil {
+			return err
+		}
+		note, err := db.notes.Get(ctx, db.noteKey())
+		if note == slotCreated {
+			found.Owner = db.job
+		}
 		return err
 	})
 	return found, err

@@ -351,7 +351,11 @@ func (v *Service) slotOfCleanup(ctx context.Context, c state.Cleanup, d slotClea
 	if err != nil {
 		return plugin.ReplicationSlot{}, err
 	}
-	slots, err := v.slotsIn(ctx, file)
+	runID := ""
+	for id := range d.Runs { // they share their notes
+		runID = max(runID, id)
+	}
+	slots, err := v.slotsFor(ctx, file, runID)
 	if err != nil {
 		return plugin.ReplicationSlot{}, err
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plugin"
@@ -24,7 +25,7 @@ func (v *Service) slotsOf(ctx context.Context, name string, row state.Job) (used
 	if err != nil {
 		return nil, err
 	}
-	slots, err := v.slotsIn(ctx, file)
+	slots, err := v.slotsFor(ctx, file, row.ID)
 	for _, slot := range slots {
 		used = append(used, usedSlot{slot, name, row})
 	}
@@ -32,15 +33,61 @@ func (v *Service) slotsOf(ctx context.Context, name string, row state.Job) (used
 }
 
 // slotsIn returns the replication slots of a job file, without connecting. A source whose options cannot be read has none.
-func (v *Service) slotsIn(ctx context.Context, file *job.File) (slots []plugin.ReplicationSlot, _ error) {
+func (v *Service) slotsIn(ctx context.Context, file *job.File) ([]plugin.ReplicationSlot, error) {
+	return v.slotsFor(ctx, file, "")
+}
+
+// slotsFor is slotsIn for a run, or "", whose notes say which slots its job has created if their server cannot record that.
+func (v *Service) slotsFor(ctx context.Context, file *job.File, runID string) (slots []plugin.ReplicationSlot, _ error) {
 	common := v.Plugins()
 	common.Log = v.Log
+	if runID != "" {
+		common.ID = runID
+		common.JobNotes = undisputedNotes{Notes: v.Jobs.Notes(runID), jobs: v.Jobs, runID: runID}
+	}
 	err := submit.EachSource(ctx, common, file, func(f *plugin.SourceFactory) bool { return f.Slot != nil }, func(s submit.ParsedSource) {
 		if slot, err := s.Factory.Slot(common, s.Options); err == nil {
 			slots = append(slots, slot)
 		}
 	})
 	return slots, err
+}
+
+// undisputedNotes are the state.InheritedNotes of a run, except for the keys that another job which can continue has noted too. That job
+// may have created a slot again after somebody dropped it.
+type undisputedNotes struct {
+	state.Notes
+	jobs  *state.Jobs
+	runID string
+}
+
+// Get implements plugin.Notes.
+func (n undisputedNotes) Get(ctx context.Context, key notekey.Key) (string, error) {
+	name, file, err := n.jobs.IdentityOfRun(ctx, n.runID)
+	if errors.Is(err, state.ErrNotFound) { // the run has expired
+		return "", nil
+	}
+	if err != nil {
+		return "", err
+	}
+	streams, err := n.jobs.ContinuableStreams(ctx)
+	if err != nil {
+		return "", err
+	}
+	for _, run := range streams {
+		theirName, theirFile, err := n.jobs.Identity(ctx, run)
+		if err != nil {
+			return "", err
+		}
+		hasSameIdentity := theirName == name && theirFile == file && name+file != ""
+		if run.ID == n.runID || hasSameIdentity {
+			continue
+		}
+		if theirs, err := n.jobs.Notes(run.ID).Get(ctx, key); err != nil || theirs != "" {
+			return "", err
+		}
+	}
+	return state.InheritedNotes{Notes: n.Notes, Name: name, File: file}.Get(ctx, key)
 }
 
 // slotsOfRun returns the replication slots of a run. A run that has expired has none.
