@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"errors"
 	"strconv"
 	"strings"
 	"time"
+
+	driver "github.com/go-sql-driver/mysql"
 
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/foundation/advice"
@@ -89,7 +92,26 @@ func (w *catchUp) reached(now channel, waited time.Duration) (bool, error) {
 
 // AwaitPrimary implements cdc.Replica.
 func (db *database) AwaitPrimary(ctx context.Context, confirm bool) error {
-	return advice.AboutSetup(db.awaitChannels(ctx, confirm))
+	if err := db.awaitChannels(ctx, confirm); err != nil || db.variables["wsrep_on"] != "ON" {
+		return advice.AboutSetup(err)
+	}
+	return advice.AboutSetup(db.awaitGalera(ctx))
+}
+
+// awaitGalera returns when a node has applied all that the others have committed, for which a read waits with wsrep_sync_wait.
+func (db *database) awaitGalera(ctx context.Context) error {
+	return db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
+		for _, statement := range []string{"SET wsrep_sync_wait = 1", "SELECT 1", "SET wsrep_sync_wait = DEFAULT"} {
+			_, err := conn.ExecContext(ctx, statement)
+			if errors.Is(err, &driver.MySQLError{Number: 1205}) { // the wait has timed out
+				return advice.Errorf("the source is a Galera node that is behind its cluster; wait until it has caught up")
+			}
+			if err != nil {
+				return db.conn.Failed(err, statement)
+			}
+		}
+		return nil
+	})
 }
 
 func (db *database) awaitChannels(ctx context.Context, confirm bool) error {
