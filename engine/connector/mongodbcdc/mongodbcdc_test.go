@@ -53,6 +53,7 @@ func TestPostgreSQLEqualsMongoDBAfterKills(t *testing.T) {
 
 func TestWithServers(t *testing.T) {
 	all := start(t)
+	t.Run("uncommitted", func(t *testing.T) { all.site(t, "uncommitted").anOpenTransactionStopsACutover() })
 	for name, test := range map[string]func(*site){"mirrored": (*site).aMirrorFollowsDropsAndRenames, "reported": (*site).aReplacedCollectionIsReported,
 		"oversized": (*site).oversizedEvents, "shop": (*site).options, "copies": (*site).copyFollows,
 		"fraction": (*site).aFractionInAnIntegerColumn, "unsampled": (*site).aFractionBeyondTheSample,
