@@ -10,7 +10,6 @@ import (
 	"seikan/appliance/cli/terminal"
 	"seikan/db/state"
 	"seikan/engine/foundation/report"
-	"seikan/engine/manage/jobs"
 )
 
 // WithFewProblems keeps the first problems of each kind, and counts the others.
@@ -43,15 +42,6 @@ func PrintCutover(w io.Writer, c state.Cutover) {
 		fmt.Fprintln(w, "warning:", terminal.WithoutControls(c.Note))
 	}
 	fmt.Fprintln(w, "The cutover is complete: later changes to the source are not copied.")
-}
-
-// WarnIfCutOver says that a repair undoes what the application has written since a cutover.
-func WarnIfCutOver(ctx context.Context, t *terminal.Terminal, inspection *jobs.Inspection) {
-	at, _ := inspection.CutOverAt(ctx) // the comparison reports a target that does not answer
-	if !at.IsZero() {
-		fmt.Fprintf(t.Err, "warning: this copy was cut over at %s, so an application may be using its target;\n"+
-			"  a repair overwrites the target with the old source\n", at.Local().Format(terminal.TimeLayout))
-	}
 }
 
 // StoredReport returns the report of a run, or nil if it has none.

@@ -14,7 +14,6 @@ import (
 	"seikan/appliance/cli/connect"
 	"seikan/appliance/cli/copycmd"
 	"seikan/appliance/cli/exit"
-	"seikan/appliance/cli/jobview"
 	"seikan/appliance/cli/terminal"
 	"seikan/appliance/local"
 	"seikan/engine/manage/jobs"
@@ -141,9 +140,6 @@ func (r verifyRequest) compareHere(ctx context.Context, t *terminal.Terminal, se
 	if r.schema {
 		differences, err := inspection.CompareDefinitions(ctx)
 		return r.showDefinitions(t, differences, err)
-	}
-	if r.Repair && subject.Run.ID == "" { // the repair of a run is refused instead
-		jobview.WarnIfCutOver(ctx, t, inspection)
 	}
 	var c *verify.Comparison
 	return r.follow(ctx, t, excerpts, func() (_ []verify.Compared, err error) {

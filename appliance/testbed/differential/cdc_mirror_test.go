@@ -105,7 +105,6 @@ func mirrorAndRepair(t *testing.T, to store) {
 		return err == nil && strings.TrimSpace(sets) == ""
 	})
 	m.stop(running)
-	m.Must(m.Run(append(command, "--cutover")...))
 
 	job := m.File(".conf", m.jobText())
 	m.Must(m.Run("verify", job, "--wait", "1ms"))
@@ -114,6 +113,7 @@ func mirrorAndRepair(t *testing.T, to store) {
 	m.Must(cmp.Or(to.put("orders", 9, stale), to.put("orders", 4, `{"id": 4, "name": "tampered"}`)))
 	m.Must(m.Run("verify", job, "--wait", "1ms", "--repair", "--yes"))
 	m.holds(rows)
+	m.Must(m.Run(append(command, "--cutover")...))
 }
 
 // redisDatabase is one database of a Redis server.

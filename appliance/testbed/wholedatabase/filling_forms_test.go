@@ -31,14 +31,13 @@ func TestUUIDsFillTheColumnsOfDjangoAndSuperset(t *testing.T) {
 		}
 		target.arrives("SELECT count(*), min(id), min(other) FROM "+rows, digits("2 "+first+" "+second))
 	})
-	out := seikan(t, state, 0, append(args, "--cutover")...)
-	contains(t, out, "no known differences")
 
 	target.run(`UPDATE django SET other = x'` + stray + `'; INSERT INTO django VALUES ('` + stray + `', NULL);
 		UPDATE superset SET id = x'` + stray + `'`)
 	contains(t, seikan(t, t.TempDir(), 1, "verify", source.url, target.url), stray, first)
 	seikan(t, t.TempDir(), 0, "verify", printedJob(t, "", source.url, target.url), "--repair", "--yes")
 	target.expect("SELECT count(*), max(id), max(other) FROM "+rows, digits("2 "+first+" "+second))
+	contains(t, seikan(t, state, 0, append(args, "--cutover")...), "no known differences")
 }
 
 func TestAFloatKeepsItsShortestFormUnlessTheColumnHasTheOther(t *testing.T) {

@@ -3,8 +3,8 @@ package jobs
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
-	"time"
 
 	"seikan/db/state"
 	"seikan/engine/jobfile/conf"
@@ -64,11 +64,15 @@ func (s *Service) checkHazards(ctx context.Context, d Draft, p *plan.Plan, log *
 	return problems, err
 }
 
-// CutOverAt returns when targets of the job were cut over, unless they are empty now. Otherwise, it returns the zero time.
-func (i *Inspection) CutOverAt(ctx context.Context) (time.Time, error) {
-	j, err := submit.FromFile(submit.Request{}, i.subject.File)
+// checkTargetsNotCutOver returns ErrCutOver if a new run of the job would be refused because of a cutover.
+func (i *Inspection) checkTargetsNotCutOver(ctx context.Context) error {
+	j, err := submit.FromFile(submit.Request{Path: i.subject.Path}, i.subject.File)
 	if err != nil {
-		return time.Time{}, err
+		return err
 	}
-	return i.service.guard(i.Plan, "", j.Identity()).CutOverAt(ctx)
+	at, err := i.service.guard(i.Plan, "", j.Identity()).CutOverAt(ctx)
+	if err != nil || at.IsZero() {
+		return err
+	}
+	return fmt.Errorf("%w; if you want that, first run the job with --restart, or start a saved job with --start-over", ErrCutOver)
 }

@@ -110,7 +110,7 @@ func (i *Inspection) CompareDefinitions(ctx context.Context) ([]report.Differenc
 }
 
 // Compare compares the rows, and writes nothing. A repair of the result keeps the rows of other runs, and refuses a run that is
-// outdated or was cut over. A negative o.Wait means the default.
+// outdated, and targets that were cut over. A negative o.Wait means the default.
 func (i *Inspection) Compare(ctx context.Context, o verify.Options) (_ *verify.Comparison, err error) {
 	if o.Wait < 0 {
 		o.Wait = verify.DefaultWait(i.Plan)
@@ -119,7 +119,7 @@ func (i *Inspection) Compare(ctx context.Context, o verify.Options) (_ *verify.C
 	if o.Partial, err = i.lineage(ctx).IsPartial(ctx, of, o.Repair); err != nil {
 		return nil, err
 	}
-	if o.Repair && of.JobID != "" {
+	if o.Repair {
 		o.CheckRepair = i.checkRepair
 	}
 	o.Build = i.service.build
@@ -130,11 +130,17 @@ var errOutdatedRun = errors.New("the job has changed since this run, so a repair
 	"run the job, and compare the new run")
 
 func (i *Inspection) checkRepair(ctx context.Context) error {
+	if i.subject.Run.ID == "" {
+		return i.checkTargetsNotCutOver(ctx)
+	}
 	outdated, err := i.checkWrite(ctx, i.subject.Run.ID)
 	if len(outdated) > 0 {
 		return errOutdatedRun
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return i.checkTargetsNotCutOver(ctx) // by another job
 }
 
 // checkWrite fails if the job of a run was cut over. It returns the targets that the job's present version writes differently.
