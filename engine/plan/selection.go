@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"context"
 	"slices"
 	"strings"
 
@@ -56,6 +57,23 @@ func (p *Plan) RowsVary() bool {
 		}
 	}
 	return false
+}
+
+// ViewsVary reports whether the clock may choose the rows of a view that a source reads. hidden indicates that the user may not see
+// the query of such a view.
+func (p *Plan) ViewsVary(ctx context.Context) (vary, hidden bool, _ error) {
+	for _, pipeline := range p.Pipelines {
+		if pipeline.Source.Selector == nil {
+			continue
+		}
+		queries, err := pipeline.Source.Selector.ViewQueries(ctx)
+		if err != nil {
+			return false, false, err
+		}
+		vary = vary || slices.ContainsFunc(queries, readsClock)
+		hidden = hidden || slices.Contains(queries, "")
+	}
+	return vary, hidden, nil
 }
 
 // choosesRows is RowsVary for the value at key in the block of a plugin.

@@ -28,6 +28,13 @@ func (l Lineage) IsPartial(ctx context.Context, of Compared, repairs bool) (bool
 		return false, nil
 	case l.Plan.RowsVary():
 		return true, nil
+	}
+	vary, hidden, err := l.Plan.ViewsVary(ctx)
+	switch {
+	case err != nil:
+		return false, err
+	case vary, hidden && repairs:
+		return true, nil
 	case !l.Plan.HasVariableSource():
 		return false, nil
 	case nameTemplate(l.Plan.File()) != "": // the runs for other sources have other names

@@ -37,6 +37,10 @@ type Native interface {
 	// It is called for the target too: an object exists there if one has the same kind, name and table.
 	Objects(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (*Objects, error)
 
+	// Views returns a query for the definition of each view that some names may stand for. names is a list of expressions in
+	// lower case, which may also name schemas. A definition is empty if the user may not see it.
+	Views(names string) string
+
 	// Triggers returns the triggers of some tables and their partitions, with a number of queries that does not grow with the
 	// tables. Some of the tables may not exist. All sessions get the triggers in the same order.
 	Triggers(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]TableTrigger, error)
