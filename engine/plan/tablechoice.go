@@ -3,9 +3,11 @@ package plan
 import (
 	"slices"
 	"strings"
+	"unicode"
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/spelling"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -23,8 +25,9 @@ type tableChoice struct {
 }
 
 // chooseTables returns the options of a transform for each of its input tables. origin is the source that has named
-// them, or nil. A name or a pattern that finds no table is tried on their qualified names.
-func chooseTables(o *option.Values, tables []*record.Schema, origin plugin.Source, strict bool) (*tableChoice, error) {
+// them, or nil. A name or a pattern that finds no table is tried on their qualified names. A job that continues from a
+// checkpoint may have lost a table, so its entries do not count as misspelled.
+func chooseTables(o *option.Values, tables []*record.Schema, origin plugin.Source, strict, continues bool) (*tableChoice, error) {
 	out := &tableChoice{options: make([]*option.Values, len(tables)), further: map[int][]*option.Values{}, strict: strict}
 	o.Ignore(plugin.RuleMatchMode, "table_transform lists no table twice")
 	names := make([]string, len(tables))
@@ -46,16 +49,11 @@ func chooseTables(o *option.Values, tables []*record.Schema, origin plugin.Sourc
 	if err != nil {
 		return nil, err
 	}
+	var unmatched []*option.Values
 	for _, entry := range o.Objects(plugin.TableTransform) {
-		path := entry.String(plugin.TablePath)
-		i, found := positions[path]
+		i, found := positions[entry.String(plugin.TablePath)]
 		if !found {
-			entry.ReadAll()
-			label := advice.New("the tables are %s", strings.Join(names, ", "))
-			if near := option.Nearest(path, names); near != "" {
-				label = advice.New("did you mean %q?", near)
-			}
-			out.warn(entry, plugin.TablePath, label, "no table %q reaches this transform", path)
+			unmatched = append(unmatched, entry)
 			continue
 		}
 		if out.options[i] != nil && out.options[i] != o {
@@ -63,6 +61,9 @@ func chooseTables(o *option.Values, tables []*record.Schema, origin plugin.Sourc
 			continue
 		}
 		out.options[i] = entry
+	}
+	for _, entry := range unmatched {
+		out.addUnmatched(o, entry, names, continues)
 	}
 	if !slices.Contains(out.options, o) {
 		o.ReadAll()
@@ -72,6 +73,34 @@ func chooseTables(o *option.Values, tables []*record.Schema, origin plugin.Sourc
 		}
 	}
 	return out, nil
+}
+
+// addUnmatched takes an entry that names no table. That is an error if it misspells a table which therefore has no entry.
+func (c *tableChoice) addUnmatched(o, entry *option.Values, names []string, continues bool) {
+	const text = "no table %q reaches this transform"
+	entry.ReadAll()
+	path := entry.String(plugin.TablePath)
+	for i, name := range names {
+		hasEntry := c.options[i] != nil && c.options[i] != o
+		if !hasEntry && !continues && misspells(path, name) {
+			p := entry.Problem(plugin.TablePath, "", text, path).Labeled("did you mean %q?", name)
+			p.Code = "CFG-013"
+			c.warnings.Add(p.Advise("correct the name, or remove the entry if its table is gone"))
+			return
+		}
+	}
+	label := advice.New("the tables are %s", strings.Join(names, ", "))
+	if near := option.Nearest(path, names); near != "" {
+		label = advice.New("did you mean %q?", near)
+	}
+	c.warn(entry, plugin.TablePath, label, text, path)
+}
+
+// misspells reports whether a path has a typo in the name of a table, or another database or schema. Shards differ only in digits.
+func misspells(path, table string) bool {
+	withoutDigits := func(name string) string { return strings.Join(strings.FieldsFunc(name, unicode.IsDigit), "") }
+	lastPart := func(name string) string { return name[strings.LastIndex(name, ".")+1:] }
+	return withoutDigits(path) != withoutDigits(table) && spelling.IsTypo(lastPart(path), lastPart(table))
 }
 
 // addRepeated takes an entry for a table that already has one.

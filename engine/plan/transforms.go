@@ -177,7 +177,7 @@ func (b *builder) planTransform(n *node) *tableChoice {
 			tn.Job.Inputs = append(tn.Job.Inputs, p.output)
 		}
 	}
-	choice, err := chooseTables(o, in, b.originOf(n), isMask(n))
+	choice, err := chooseTables(o, in, b.originOf(n), isMask(n), b.common.KeepsTypes)
 	if err != nil {
 		b.problems.AddErr(n.at, err)
 		return nil
