@@ -90,5 +90,38 @@ func (v *survey) findEmptiedSources(ctx context.Context) error {
 	for _, i := range read {
 		v.Read = append(v.Read, to.Tables[i].String())
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	for _, s := range v.sinks {
+		if err := v.findDeletedInput(ctx, s); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// findDeletedInput finds out whether custom_sql would delete rows of a target that the source has yet to read, and so could not
+// write again.
+func (v *survey) findDeletedInput(ctx context.Context, s *sink) error {
+	conditions := sqltext.DeleteConditions(sqltext.Scan(s.customSQL, s.Dialect.Traits().Flavor), s.Path.Table)
+	if conditions == nil {
+		return nil
+	}
+	from := nativeSource(v.request.Source)
+	to := source.Destination{Dialect: s.Dialect, Config: s.c, Conn: v.conn, Tables: []record.TablePath{s.Path}, Effect: source.Appends}
+	if read, err := from.ReadsOf(ctx, to); err != nil || read == nil {
+		return err
+	}
+	for _, condition := range conditions {
+		reads, err := from.ReadsRows(ctx, s.Path, condition.In(s.customSQL))
+		if err != nil {
+			return err
+		}
+		if reads {
+			v.Read = append(v.Read, s.Path.String())
+			return nil
+		}
+	}
+	return nil
 }

@@ -42,6 +42,39 @@ func EmptiedTables(script Tokens) (names []Tokens) {
 	return names
 }
 
+// DeleteConditions returns the conditions by which a script deletes rows of a table.
+func DeleteConditions(script Tokens, table string) (conditions []Tokens) {
+	for len(script) > 0 {
+		end := script.Find(";")
+		statement := script[:end]
+		script = script[min(end+1, len(script)):]
+		if !statement.At(0).Is("DELETE") {
+			continue
+		}
+		name := leadingName(statement[1:])
+		_, condition := Selection(statement)
+		if condition != nil && strings.EqualFold(name.At(len(name)-1).Name(), table) {
+			conditions = append(conditions, condition)
+		}
+	}
+	return conditions
+}
+
+// Selection returns what follows the first FROM of a statement, and the condition of its WHERE clause. Either is nil if it is missing.
+func Selection(statement Tokens) (from, condition Tokens) {
+	start := statement.Find("FROM")
+	if start == len(statement) {
+		return nil, nil
+	}
+	rest := statement[start+1:]
+	rest = rest[:rest.Find("GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT", "OFFSET", "FETCH", "RETURNING", "UNION", "INTERSECT", "EXCEPT")]
+	where := rest.Find("WHERE")
+	if where == len(rest) {
+		return rest, nil
+	}
+	return rest[:where], rest[where+1:]
+}
+
 func mayFill(statement, name Tokens) bool {
 	isTable := func(token Token) bool { return strings.EqualFold(token.Name(), name[len(name)-1].Name()) }
 	return statement.At(0).Is("CALL", "DO", "SELECT") || slices.ContainsFunc(statement, isTable)
