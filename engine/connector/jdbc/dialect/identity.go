@@ -15,6 +15,9 @@ type Identifier interface {
 	// SameServer reports whether two connections reach one server, or a primary and its replica. A clone is another server.
 	// The error is permanent if a server cannot answer.
 	SameServer(ctx context.Context, source, target *sql.Conn) (bool, error)
+	// Subscribed returns the tables that logical replication fills in the source's database from the same tables of the target's.
+	// The error is permanent if a server cannot answer.
+	Subscribed(ctx context.Context, source, target *sql.Conn) ([]record.TablePath, error)
 	// DatabaseIDs names the database of a connection in ways that outlast restarts and failovers. Targets store the names.
 	DatabaseIDs(ctx context.Context, conn *sql.Conn) ([]string, error)
 	// Instance returns a text that is equal only for the same process of a server, and the replication slots of the connection's

@@ -76,6 +76,11 @@ func (d server) SameServer(ctx context.Context, source, target *sql.Conn) (bool,
 	return d.isReplicaOf(ctx, target, source)
 }
 
+// Subscribed implements dialect.Identifier. SameServer recognizes the replicas.
+func (server) Subscribed(context.Context, *sql.Conn, *sql.Conn) ([]record.TablePath, error) {
+	return nil, nil
+}
+
 // shareLocks reports whether a session sees a lock of another. The IDs of a server would not do, because a clone has the same.
 func (d server) shareLocks(ctx context.Context, observer, holder *sql.Conn) (shared bool, err error) {
 	name := "seikan " + rand.Text()

@@ -77,6 +77,25 @@ func (d server) readWALPosition(ctx context.Context, conn *sql.Conn, query strin
 	return p, dialect.Failed(d, err, query)
 }
 
+// Subscribed implements dialect.Identifier. Only a superuser may read where a subscription connects, so the name of its slot tells.
+func (d server) Subscribed(ctx context.Context, source, target *sql.Conn) (tables []record.TablePath, _ error) {
+	const ask = `SELECT s.subslotname::text, n.nspname::text, c.relname::text FROM pg_subscription s
+  JOIN pg_subscription_rel r ON r.srsubid = s.oid JOIN pg_class c ON c.oid = r.srrelid JOIN pg_namespace n ON n.oid = c.relnamespace
+WHERE s.subenabled`
+	bySlot := map[string][]record.TablePath{}
+	err := dialect.Texts(ctx, source, d, ask, nil, func(row []string) {
+		bySlot[row[0]] = append(bySlot[row[0]], record.TablePath{Schema: row[1], Table: row[2]})
+	})
+	if err != nil || len(bySlot) == 0 {
+		return nil, err
+	}
+	_, slots, err := d.Instance(ctx, target)
+	for _, slot := range slots {
+		tables = append(tables, bySlot[slot]...)
+	}
+	return tables, err
+}
+
 // DatabaseIDs implements dialect.Identifier. One outlasts a new name, and the other a restore from a dump.
 func (d server) DatabaseIDs(ctx context.Context, conn *sql.Conn) (ids []string, err error) {
 	for _, ask := range []string{

@@ -12,6 +12,7 @@ import (
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
 
@@ -50,10 +51,15 @@ func (s *Source) ReadsOf(ctx context.Context, to Destination) (read []int, _ err
 		return nil, err
 	}
 	err = s.WithConnection(ctx, func(conn *sql.Conn) error {
+		same := true
 		if server != nil {
-			if same, err := server.SameServer(ctx, conn, to.Conn); err != nil || !same {
+			if same, err = server.SameServer(ctx, conn, to.Conn); err != nil {
 				return err
 			}
+		}
+		origins, err := s.originsIn(ctx, conn, to)
+		if err != nil || (!same && len(origins) == 0) {
+			return err
 		}
 		paths, err := s.readTables(ctx, conn, to.Effect)
 		if err != nil {
@@ -62,16 +68,42 @@ func (s *Source) ReadsOf(ctx context.Context, to Destination) (read []int, _ err
 		ids, err := tableIDs(ctx, conn, s.dialect, paths)
 		isRead := map[string]bool{}
 		for _, id := range ids {
-			isRead[id] = id != ""
+			isRead[origins[id]] = true
+			isRead[id] = isRead[id] || same
 		}
 		for i, id := range written {
-			if isRead[id] {
+			if id != "" && isRead[id] {
 				read = append(read, i)
 			}
 		}
 		return err
 	})
 	return read, err
+}
+
+// originsIn returns the IDs of the tables of a destination to which the source's database subscribes, by the IDs of their replicas.
+func (s *Source) originsIn(ctx context.Context, conn *sql.Conn, to Destination) (map[string]string, error) {
+	server := to.Dialect.Abilities().Server
+	if server == nil {
+		return nil, nil
+	}
+	paths, err := server.Subscribed(ctx, conn, to.Conn)
+	if retry.IsPermanent(err) { // the user may not ask
+		return nil, nil
+	}
+	if err != nil || paths == nil {
+		return nil, err
+	}
+	replicas, err := tableIDs(ctx, conn, s.dialect, paths)
+	if err != nil {
+		return nil, err
+	}
+	ids, err := tableIDs(ctx, to.Conn, to.Dialect, paths)
+	origins := map[string]string{}
+	for i, id := range ids {
+		origins[replicas[i]] = id
+	}
+	return origins, err
 }
 
 // readTables returns the tables that the source names, and the stored tables behind its views and queries.
