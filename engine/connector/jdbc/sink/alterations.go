@@ -64,7 +64,7 @@ func (w *tableWriter) findAlterations() []alteration {
 	w.alterationsOf = s
 	switch {
 	case s.own == nil:
-		w.alterations = slices.Concat(s.roundings(w.narrow), s.repeatedHours(), s.changedForms(), s.normalizedTexts())
+		w.alterations = slices.Concat(s.roundings(w.narrow), s.repeatedHours(), s.changedForms(), s.normalizedTexts(), s.trailingSpaces())
 	case s.Info != nil:
 		w.alterations = slices.Concat(s.roundings(s.narrowColumns(s.Info)), s.repeatedHours(), s.roundedDocuments())
 	default:
