@@ -6,6 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
@@ -17,6 +20,12 @@ func (s *sink) normalizedTexts() (out []alteration) {
 		in := s.Input.Columns[i]
 		declared, _ := s.declaredType(s.Info, i)
 		declared = strings.ToLower(declared)
+		isListOfTexts := in.Type.Kind == record.Array && in.Type.Elem.Kind == record.String && in.Content != record.JSON
+		if isListOfTexts && (declared == "json[]" || declared == "jsonb[]") && !s.keepsType(i, declared) {
+			out = append(out, s.alteration(i, failing(hasOnlyDocuments), report.ValuesChanged,
+				"the strings of an array are parsed as JSON in this column, so some become numbers, booleans or null",
+				"make it a text[] column to keep them"))
+		}
 		if in.Type.Kind != record.String || s.keepsType(i, declared) || !s.Dialect.Traits().Typed {
 			continue
 		}
@@ -37,6 +46,20 @@ func (s *sink) normalizedTexts() (out []alteration) {
 		}
 	}
 	return out
+}
+
+// hasOnlyDocuments reports whether each string of a list spells a JSON object or array, which is hardly meant as a plain string.
+func hasOnlyDocuments(values arrow.Array, row int) bool {
+	list := values.(*array.List)
+	elements := list.ListValues().(*array.String)
+	from, to := list.ValueOffsets(row)
+	for i := int(from); i < int(to); i++ {
+		text := strings.TrimSpace(elements.Value(i))
+		if elements.IsValid(i) && !strings.HasPrefix(text, "{") && !strings.HasPrefix(text, "[") {
+			return false
+		}
+	}
+	return true
 }
 
 // isCanonicalUUID reports whether a text that a database accepts as a UUID is the one that it prints.
