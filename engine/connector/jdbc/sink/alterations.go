@@ -5,8 +5,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
@@ -121,7 +123,11 @@ func (s *sink) roundings(narrow []*narrowColumn) (out []alteration) {
 // repeatedHours returns the alterations of the instants that arrive as local times of the session's zone. Those of other
 // zones are reported in advance, see reportShiftedTimes.
 func (s *sink) repeatedHours() (out []alteration) {
+	const cause = "local times of the hour that repeats when daylight saving time ends are ambiguous, and their instants can be an hour off"
 	for i, in := range s.Input.Columns {
+		if s.sendsAmbiguousTimes(i) {
+			out = append(out, s.alteration(i, ambiguousIn(s.c.Zone()), report.TimesShifted, cause, "remove serverTimezone from the sink's url"))
+		}
 		if s.c.Target == nil || in.Zone == nil || in.Type.Kind != record.Timestamp {
 			continue
 		}
@@ -130,12 +136,35 @@ func (s *sink) repeatedHours() (out []alteration) {
 		}
 		stored := s.StoredColumn(cmp.Or(s.Info, &dialect.TableInfo{Schema: s.declaredTable()}), i)
 		if stored != nil && s.holdsInstants(*stored) {
-			out = append(out, s.alteration(i, failing(fit.Unambiguous(in.Zone)), report.TimesShifted,
-				"local times of the hour that repeats when daylight saving time ends are ambiguous, and their instants can be an hour off",
-				fit.ExactSource))
+			out = append(out, s.alteration(i, failing(fit.Unambiguous(in.Zone)), report.TimesShifted, cause, fit.ExactSource))
 		}
 	}
 	return out
+}
+
+// sendsAmbiguousTimes reports whether the instants of input column i reach a timestamp of MySQL as local times that may repeat.
+func (s *sink) sendsAmbiguousTimes(i int) bool {
+	isZonedMySQL := s.c.Target != nil && s.c.Target.Product.MySQLProtocol() && s.c.Zone() != nil
+	if !isZonedMySQL || s.Input.Columns[i].Type.Kind != record.TimestampTZ || !fit.OffsetVaries(s.c.Zone()) {
+		return false
+	}
+	stored := s.StoredColumn(cmp.Or(s.Info, &dialect.TableInfo{Schema: s.declaredTable()}), i)
+	return stored != nil && s.holdsInstants(*stored)
+}
+
+// ambiguousIn returns the alteration.changes of instants whose local times in a zone stand for two.
+func ambiguousIn(zone *time.Location) func(arrow.Array) func(int) bool {
+	return failing(func(values arrow.Array, row int) bool {
+		at := values.(*array.Timestamp).Value(row).ToTime(values.DataType().(*arrow.TimestampType).Unit).In(zone)
+		_, before := at.Add(-3 * time.Hour).Zone()
+		_, after := at.Add(3 * time.Hour).Zone()
+		if before <= after {
+			return true
+		}
+		repeated := time.Duration(before-after) * time.Second
+		looksAlike := func(other time.Time) bool { return other.Format(time.DateTime) == at.Format(time.DateTime) }
+		return !looksAlike(at.Add(-repeated)) && !looksAlike(at.Add(repeated))
+	})
 }
 
 // changedForms returns the alterations of verbatim values in an existing table of a database without types.
