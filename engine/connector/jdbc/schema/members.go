@@ -23,6 +23,7 @@ type member struct {
 	columns         []string // that it names, in lower case
 	plain           bool     // an index has whole columns, and all rows
 	effect          string   // what it does besides, in a form that all engines share
+	comparisons     []string // of a check, see comparisonsOf
 	outline         []string // of the definition without its name; nil if the catalog has no text
 
 	acts    bool // a foreign key changes rows of its table
@@ -48,7 +49,8 @@ func (m member) sameEffect(o member) bool {
 	if m.unique || m.kind == dialect.CheckMember {
 		sameColumns = slices.Equal(fold(m.columns), fold(o.columns))
 	}
-	return m.kind == o.kind && m.unique == o.unique && sameColumns && m.effect == o.effect
+	mayCompareAlike := m.comparisons == nil || o.comparisons == nil || slices.Equal(m.comparisons, o.comparisons)
+	return m.kind == o.kind && m.unique == o.unique && sameColumns && m.effect == o.effect && mayCompareAlike
 }
 
 // parseMember reads the definition of an index or a constraint in the target's SQL.
@@ -85,6 +87,9 @@ func (t *tableComparison) parseMember(name, definition string) member {
 	case first.Is("CHECK"):
 		m.kind = dialect.CheckMember
 		m.columns, m.effect = t.checked(ts[1:], t.flavor)
+		if !t.hasBoolean(m.columns) { // engines test those in different ways
+			m.comparisons = comparisonsOf(m.outline)
+		}
 	default:
 		m.primary = first.Is("PRIMARY")
 		m.unique = first.Is("PRIMARY", "UNIQUE", "EXCLUDE")
@@ -126,16 +131,43 @@ var beginsWithDate = lazyregexp.New(`^\d{4}-\d\d-\d\d`)
 func (t *tableComparison) checked(condition sqltext.Tokens, flavor sqltext.Flavor) (columns []string, effect string) {
 	names, literals := sqltext.Operands(condition, flavor)
 	columns = t.columnsAmong(names)
-	hasBoolean := slices.ContainsFunc(slices.Concat(t.table.Input.Columns, t.info.Schema.Columns), func(c record.Column) bool {
-		return c.Type.Kind == record.Boolean && slices.Contains(columns, strings.ToLower(c.Name))
-	})
-	if hasBoolean {
+	if t.hasBoolean(columns) {
 		literals = slices.DeleteFunc(literals, func(value string) bool { return value == "0" || value == "1" })
 	}
 	for i, value := range literals {
 		literals[i] = cmp.Or(beginsWithDate.FindString(value), value)
 	}
 	return columns, effectOfValues(literals)
+}
+
+// hasBoolean reports whether one of some columns is a boolean on either side.
+func (t *tableComparison) hasBoolean(columns []string) bool {
+	return slices.ContainsFunc(slices.Concat(t.table.Input.Columns, t.info.Schema.Columns), func(c record.Column) bool {
+		return c.Type.Kind == record.Boolean && slices.Contains(columns, strings.ToLower(c.Name))
+	})
+}
+
+// mirrored has for each comparison the one with its operands swapped.
+var mirrored = map[string]string{"<": ">", "<=": ">=", ">": "<", ">=": "<=", "=": "=", "<>": "<>"}
+
+// comparisonsOf returns the sorted operators in the outline of a check, whichever way its comparisons are written. It returns nil
+// unless the check only compares columns and literals, because catalogs rewrite other conditions.
+func comparisonsOf(outline []string) (operators []string) {
+	words := slices.DeleteFunc(slices.Clone(outline), func(word string) bool {
+		return slices.Contains([]string{"check", "(", ")", "and", "or", "-"}, word)
+	})
+	for comparison := range slices.Chunk(words, 3) {
+		if len(comparison) < 3 || mirrored[comparison[1]] == "" {
+			return nil
+		}
+		operator := comparison[1]
+		if strings.ToLower(comparison[0]) > strings.ToLower(comparison[2]) {
+			operator = mirrored[operator]
+		}
+		operators = append(operators, operator)
+	}
+	slices.Sort(operators)
+	return operators
 }
 
 func effectOfValues(values []string) string {
