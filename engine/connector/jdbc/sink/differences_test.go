@@ -185,6 +185,14 @@ func TestDifferencesOfACopyHaveRemedies(t *testing.T) {
 			repair: "DELETE FROM t", thenReading: `query = "select quote(v) v from t"`,
 			check: "SELECT count(*) FROM t", want: "2",
 		},
+		"time of day in a date column": {
+			source:  "CREATE TABLE t (v DATE); INSERT INTO t VALUES (1717200000), (1717203600)",
+			target:  "CREATE TABLE t (v TEXT)",
+			reading: table, writing: `query = "insert into t (v) values (?)"`,
+			code: report.ValuesChanged, column: "v", count: 1, cause: "time of day",
+			repair: "DELETE FROM t", thenReading: `query = "select datetime(v, 'unixepoch') v from t"`,
+			check: "SELECT max(v) FROM t", want: "2024-06-01 01:00:00",
+		},
 		"integers in several units": {
 			source:  "CREATE TABLE t (v DATE); INSERT INTO t VALUES (86400000), (1717200000000), (-31536000000)",
 			target:  "CREATE TABLE t (v TEXT)",
