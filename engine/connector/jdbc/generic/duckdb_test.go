@@ -33,4 +33,13 @@ func TestDuckDB(t *testing.T) {
 			t.Errorf("after %s, the differing rows and the count are %s", change, other)
 		}
 	}
+
+	ask("CREATE TABLE b.tokens (id BIGINT PRIMARY KEY CHECK (id <> 2), name UUID)")
+	const token = "0b5e7c1a-52d4-4c7e-9f3b-6a1d2e3f4a5a"
+	source := contract.Changes("+I 1 "+token, "+I 2 "+token, "+I 3 text", "+I 1 "+token, "+I 4 "+token)
+	sink := fmt.Sprintf(`Jdbc { url = "jdbc:duckdb:%s/b.duckdb", generate_sink_sql = true, table = tokens, enable_upsert = false }`, sh.Dir)
+	sh.Must(sh.Run("run", sh.Job("dirty.max-count = 3, job.retry.times = 0", source, sink)))
+	if ids := ask("SELECT string_agg(id, ' ' ORDER BY id) FROM b.tokens"); ids != "1 4" {
+		t.Errorf("after three refused rows, the table has %s", ids)
+	}
 }

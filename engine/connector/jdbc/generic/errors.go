@@ -66,7 +66,7 @@ func (d *database) Classify(err error) dialect.Failure {
 		return dialect.Permanent
 	case slices.Contains(d.raced, e.Code):
 		return dialect.Raced
-	case slices.Contains(d.rejected, e.Code), d.Duplicate(err):
+	case slices.Contains(d.rejected, e.Code), beginsWithAny(e.Message, d.rejectedTexts), d.Duplicate(err):
 		return dialect.RejectedRow
 	case d.product == dameng && e.State == "22000": // its driver's state for errors of any kind
 		return dialect.Transient
@@ -109,7 +109,11 @@ func (d *database) KeepsTransaction(ctx context.Context, conn *sql.Conn) bool {
 
 func (d *database) Duplicate(err error) bool {
 	e, ok := errors.AsType[*bridge.Error](err)
-	return ok && (e.State == "23505" || slices.Contains(d.duplicate, e.Code))
+	return ok && (e.State == "23505" || slices.Contains(d.duplicate, e.Code) || beginsWithAny(e.Message, d.duplicateTexts))
+}
+
+func beginsWithAny(message string, prefixes []string) bool {
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(message, prefix) })
 }
 
 func (d *database) Hint(err error, statement string) *advice.Message {

@@ -43,6 +43,9 @@ type product struct {
 	atomicStatements bool // a refused row undoes only its statement; see KeepsTransaction
 
 	rejected, duplicate, raced, permanent []int // vendor codes whose SQLSTATE is not specific
+
+	// For a driver whose errors have neither a SQLSTATE nor a code: how the messages begin for a refused row, and for a duplicate key.
+	rejectedTexts, duplicateTexts []string
 }
 
 const userSchema = "$USER"
@@ -104,9 +107,11 @@ var (
 
 	duckDB = &product{name: "DuckDB", prefixes: []string{"duckdb:"}, class: "org.duckdb.DuckDBDriver", jar: "duckdb_jdbc.jar", tested: true,
 		javaTime: true, exactText: true, nonFinite: true, sortsAll: true,
-		reads:     map[string]record.Kind{"bit": record.String},
-		integers:  map[string]int{"ubigint": 20, "hugeint": 38, "uhugeint": 38}, // a value with 39 digits is rejected
-		fractions: map[string]int{"time": 6, "time_ns": 9, "timestamp": 6, "timestamp_ms": 3, "timestamp_ns": 9, "timestamp with time zone": 6},
+		rejectedTexts:  []string{"Constraint Error: ", "Conversion Error: "},
+		duplicateTexts: []string{"Constraint Error: Duplicate key", "Constraint Error: PRIMARY KEY or UNIQUE"},
+		reads:          map[string]record.Kind{"bit": record.String},
+		integers:       map[string]int{"ubigint": 20, "hugeint": 38, "uhugeint": 38}, // a value with 39 digits is rejected
+		fractions:      map[string]int{"time": 6, "time_ns": 9, "timestamp": 6, "timestamp_ms": 3, "timestamp_ns": 9, "timestamp with time zone": 6},
 		types: typeNames{boolean: "BOOLEAN", smallint: "SMALLINT", integer: "INTEGER", bigint: "BIGINT", real: "FLOAT", double: "DOUBLE",
 			decimal: "DECIMAL(#)", maxDigits: 38, varchar: "VARCHAR", unitsPerChar: 1, maxVarchar: 1 << 20, keyLength: 1 << 20, clob: "VARCHAR",
 			varbinary: "BLOB", blob: "BLOB", date: "DATE", time: "TIME", timestamp: "TIMESTAMP", instant: "TIMESTAMP WITH TIME ZONE", maxFraction: 6}}
