@@ -30,6 +30,10 @@ func TestKeywordsLeadToAUsefulSection(t *testing.T) {
 
 		"postgresql tls ca certificate": "connectors-jdbc#tls",
 		"column added to source table":  "schema-changes#a-column-is-added",
+		"install as systemd service":    "install#install-a-node",
+		"kafka sasl tls":                "connectors-kafka#tls",
+		"mysql cdc privileges":          "connectors-mysql-cdc#privileges",
+		"password secret in job":        "connections#keep-a-password",
 		"known issues":                  "known-issues#known-issues",
 	} {
 		found := Search(question, 1)
