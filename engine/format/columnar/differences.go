@@ -31,7 +31,7 @@ func (r *Reading) compare(task plugin.Task, table string, f *input, columns []Co
 				Cause:  "pandas has stored its index as a range in the footer, and not as a column",
 				Remedy: "write the file with to_parquet(index=True)"})
 		}
-		for _, name := range unread(f, columns, schema) {
+		for _, name := range unread(f, schema) {
 			found.Differ(report.Difference{Code: report.ColumnOmitted, Column: name, Example: f.file.Name(),
 				Cause:  "a file has columns that are not read, because other files lack them",
 				Remedy: "name all columns in schema or read_columns"})
@@ -41,12 +41,12 @@ func (r *Reading) compare(task plugin.Task, table string, f *input, columns []Co
 	var missing []string
 	for i, c := range columns {
 		name := schema.Columns[i].Name
-		if _, ok := f.file.Partition(name); c.Index < 0 && !c.HasDefault && !ok {
+		if _, ok := f.file.Partition(name); c.Index < 0 && !ok {
 			missing = append(missing, name)
 		}
 	}
 	if len(missing) > 0 {
-		found.Missing("a file lacks columns that the job names; they are null in its rows", f.file.Name(), missing, unread(f, columns, schema))
+		found.Missing("a file lacks columns that the job names; they are null in its rows", f.file.Name(), missing, unread(f, schema))
 	}
 }
 
@@ -75,12 +75,9 @@ func (f *input) reportTimes(task plugin.Task, table string) {
 }
 
 // unread returns the columns and nested fields of a file that are not in schema.
-func unread(f File, columns []Column, schema *record.Schema) []string {
+func unread(f File, schema *record.Schema) []string {
 	var read, have record.Type
-	for i, c := range schema.Columns {
-		if at := columns[i].Index; at >= 0 { // it may be an alias
-			c.Name = f.Fields()[at].Name
-		}
+	for _, c := range schema.Columns {
 		read.Fields = append(read.Fields, record.Field{Name: c.Name, Type: c.Type})
 	}
 	for i, field := range f.Fields() {

@@ -116,8 +116,6 @@ type Column struct {
 	Index   int         // index in the file, or -1 if the file lacks the column
 	Type    record.Type // type of the values that Convert returns
 	Convert fit.Converter
-
-	HasDefault bool // the file lacks the column, and Convert returns its default
 }
 
 // Coded is a BlockReader that decodes dictionaries.

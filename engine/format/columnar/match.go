@@ -1,6 +1,7 @@
 package columnar
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -46,10 +47,17 @@ func constants(f plugin.File, columns []Column, schema *record.Schema) error {
 		}
 		b := array.NewStringBuilder(memory.DefaultAllocator)
 		b.Append(value)
-		var err error
-		if columns[i].Convert, err = constant(b.NewStringArray(), c.Type); err != nil {
+		text := b.NewStringArray()
+		convert, err := To(text.DataType(), c.Type)
+		if err != nil {
 			return advice.Errorf("column %q, from the path: %w", advice.Column(name), err)
 		}
+		var wrong error
+		one, err := convert(text, func(_ int, err error) { wrong = err })
+		if err = errors.Join(wrong, err); err != nil {
+			return advice.Errorf("column %q, from the path: %w", advice.Column(name), err)
+		}
+		columns[i].Convert = repeat(one)
 	}
 	return nil
 }

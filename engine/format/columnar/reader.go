@@ -30,13 +30,10 @@ type reader struct {
 	where *predicate.Predicate // blocks without such rows are skipped
 }
 
-func newReader(task plugin.Task, split plugin.Split, in *input, piece plugin.Range, schema *record.Schema, known fallbacks) (*reader, error) {
+func newReader(task plugin.Task, split plugin.Split, in *input, piece plugin.Range, schema *record.Schema) (*reader, error) {
 	columns, err := Match(in, schema)
 	if err == nil {
 		err = constants(in.file, columns, schema)
-	}
-	if err == nil {
-		err = known.apply(in, columns, schema)
 	}
 	if err != nil {
 		return nil, err

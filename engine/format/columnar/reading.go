@@ -21,7 +21,6 @@ type Reading struct {
 	// Summarizes reports whether blocks may have a minimum and a maximum for a kind. It is nil unless the files are Summarized.
 	Summarizes func(record.Kind) bool
 	warned     plugin.WarnOnce
-	fallbacks  fallbacks // of the files that Schema has surveyed
 
 	keepsInstants bool
 	zone          *time.Location // see ShowInstantsIn; may be nil
@@ -95,7 +94,7 @@ func (r *Reading) Open(ctx context.Context, task plugin.Task, split plugin.Split
 	if err != nil {
 		return nil, err
 	}
-	rows, err := newReader(task, split, in, piece, schema, r.fallbacks)
+	rows, err := newReader(task, split, in, piece, schema)
 	if err == nil && len(rows.columns) == 0 && r.Projection.names() == nil {
 		err = unrelated(in, schema.Names())
 	}

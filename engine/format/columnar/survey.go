@@ -53,7 +53,6 @@ func (r *Reading) Schema(ctx context.Context, files []plugin.File) (*record.Sche
 			return s.schema, err
 		}
 	}
-	r.fallbacks = fallbacks{}
 	seen := sample(len(files))
 	for _, i := range seen {
 		if err := r.look(ctx, files[i], s); err != nil {
@@ -100,7 +99,6 @@ func (r *Reading) look(ctx context.Context, f plugin.File, s *survey) error {
 		}
 	}
 	r.noteInstants(in.File)
-	r.fallbacks.add(in.File)
 	if err := s.add(in.File, f.Name()); err != nil {
 		return in.source.Fail(err)
 	}
