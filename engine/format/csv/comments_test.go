@@ -14,7 +14,7 @@ import (
 func TestCommentsThatAreReadAsRowsAreReported(t *testing.T) {
 	t.Parallel()
 	for in, want := range map[string]int64{
-		"1,2,3\n# Sources: x, y, z\n":                   1,
+		"1,2,3\n# of customers,2,3\n":                   0,
 		"1,2,3\n# Sources: x, y, z\n# End\n# u, v, w\n": 2,
 		"1,2,3\n# Part 2\n# of x, y, z\n4,5,6\n":        1,
 		"1,2,3\n# End\n":                                0,

@@ -6,20 +6,16 @@ import (
 )
 
 // comments counts the lines of a piece that look like comments. One with enough delimiters is a row, since a value may begin with #.
-type comments struct {
-	read, rejected int64
-	hasOthers      bool // there was another line
-	amongOthers    bool // another line follows one that was read
-}
+type comments struct{ read, rejected int64 }
 
 // count looks at the lines of a grid whose rows have been converted.
 func (c *comments) count(g *Grid, data []byte) {
 	for row, span := range g.Spans[:g.Rows] {
 		line := data[span.From : span.From+span.N]
 		if len(line) == 0 || line[0] != '#' || !infer.IsComment([]string{string(line)}) {
-			c.hasOthers = true
-			c.amongOthers = c.read > 0
-		} else if _, failed := g.failed[row]; failed {
+			continue
+		}
+		if _, failed := g.failed[row]; failed {
 			c.rejected++
 		} else {
 			c.read++
@@ -27,11 +23,10 @@ func (c *comments) count(g *Grid, data []byte) {
 	}
 }
 
-// reportComments reports the rows that are probably comments: the file has others that are no rows, or they all follow the table.
+// reportComments reports the rows that are probably comments, because the file has others that are no rows.
 func (r *reader) reportComments() {
 	c := r.comments
-	followTable := c.hasOthers && !c.amongOthers
-	if c.read > 0 && (c.rejected > 0 || followTable) {
+	if c.read > 0 && c.rejected > 0 {
 		r.task.ReportFor(r.split.Table, report.Difference{Code: report.InputSkipped, Count: c.read, Example: r.file.Name(),
 			Cause:  "lines that begin with # may be comments, but are read as data",
 			Remedy: "if they are comments, remove them; otherwise, put their first values in quotes"})
