@@ -59,21 +59,21 @@ func (p *Plan) RowsVary() bool {
 	return false
 }
 
-// ViewsVary reports whether the clock may choose the rows of a view that a source reads. hidden indicates that the user may not see
-// the query of such a view.
-func (p *Plan) ViewsVary(ctx context.Context) (vary, hidden bool, _ error) {
+// ViewsMayVary reports whether a view that a source reads uses the clock, or has a query that the user may not see.
+func (p *Plan) ViewsMayVary(ctx context.Context) (bool, error) {
 	for _, pipeline := range p.Pipelines {
 		if pipeline.Source.Selector == nil {
 			continue
 		}
 		queries, err := pipeline.Source.Selector.ViewQueries(ctx)
 		if err != nil {
-			return false, false, err
+			return false, err
 		}
-		vary = vary || slices.ContainsFunc(queries, readsClock)
-		hidden = hidden || slices.Contains(queries, "")
+		if slices.ContainsFunc(queries, readsClock) || slices.Contains(queries, "") {
+			return true, nil
+		}
 	}
-	return vary, hidden, nil
+	return false, nil
 }
 
 // choosesRows is RowsVary for the value at key in the block of a plugin.

@@ -18,6 +18,9 @@ func TestARepairKeepsTheRowsThatHaveLeftAViewOfThePresent(t *testing.T) {
 				job := printedJob(t, "", source.url, "sqlite:"+target.file()+"/history", "--query", "SELECT * FROM "+view, "--key", "id")
 				seikan(t, t.TempDir(), 0, "verify", job, "--repair", "--yes")
 				target.expect("SELECT id FROM history ORDER BY id", want)
+				if view == "nested" { // the row that was kept may be a stale one
+					seikan(t, t.TempDir(), 1, "verify", job)
+				}
 			}
 		})
 	}

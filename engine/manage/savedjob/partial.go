@@ -29,12 +29,12 @@ func (l Lineage) IsPartial(ctx context.Context, of Compared, repairs bool) (bool
 	case l.Plan.RowsVary():
 		return true, nil
 	}
-	vary, hidden, err := l.Plan.ViewsVary(ctx)
+	if repairs { // a comparison still reports the other rows, because the view may only display the time
+		if mayVary, err := l.Plan.ViewsMayVary(ctx); mayVary || err != nil {
+			return mayVary, err
+		}
+	}
 	switch {
-	case err != nil:
-		return false, err
-	case vary, hidden && repairs:
-		return true, nil
 	case !l.Plan.HasVariableSource():
 		return false, nil
 	case nameTemplate(l.Plan.File()) != "": // the runs for other sources have other names
