@@ -6,6 +6,7 @@ import (
 	"unicode"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/spelling"
 	"seikan/engine/jobfile/conf"
@@ -96,11 +97,19 @@ func (c *tableChoice) addUnmatched(o, entry *option.Values, names []string, cont
 	c.warn(entry, plugin.TablePath, label, text, path)
 }
 
-// misspells reports whether a path has a typo in the name of a table, or another database or schema. Shards differ only in digits.
+// regionSuffix matches the end by which the tables of a family often differ, as in sales_uk and sales_us.
+var regionSuffix = lazyregexp.New(`_[[:alpha:]]{1,3}$`)
+
+// misspells reports whether a path has a typo in the name of a table, or another database or schema. Shards differ only in digits or
+// in a regionSuffix.
 func misspells(path, table string) bool {
-	withoutDigits := func(name string) string { return strings.Join(strings.FieldsFunc(name, unicode.IsDigit), "") }
+	familyOf := func(name string) string {
+		name = regionSuffix.ReplaceAllString(strings.ToLower(name), "_")
+		return strings.Join(strings.FieldsFunc(name, unicode.IsDigit), "")
+	}
 	lastPart := func(name string) string { return name[strings.LastIndex(name, ".")+1:] }
-	return withoutDigits(path) != withoutDigits(table) && spelling.IsTypo(lastPart(path), lastPart(table))
+	areShards := familyOf(path) == familyOf(table) && !strings.EqualFold(path, table)
+	return !areShards && spelling.IsTypo(lastPart(path), lastPart(table))
 }
 
 // addRepeated takes an entry for a table that already has one.

@@ -26,6 +26,7 @@ func TestAMisspelledTableOfATransformIsAnError(t *testing.T) {
 		{listed: "shop.user shop.users"},
 		{listed: "shop.orders_old"},
 		{listed: "shop.order_12"},
+		{listed: "shop.order_a"},
 	} {
 		entries := ""
 		for table := range strings.FieldsSeq(c.listed) {
