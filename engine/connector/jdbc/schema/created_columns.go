@@ -125,7 +125,11 @@ func (t *tableComparison) findKept(p *columnPair) {
 	sourceHadNotNull := p.want.NotNull || t.table.Input.Columns[p.input].NotNull
 	p.keepsNotNull = p.stored.NotNull && !sourceHadNotNull && !slices.Contains(made, notNull)
 	// The target has followed each change of a type in the source, so more room is the user's.
-	p.keepsType = t.defined.follows && hasRoomFor(p.stored, p.want) && !hasRoomFor(p.want, p.stored)
+	// MySQL's MODIFY also resets the collation to that of the table.
+	widened := p.stored
+	widened.Collation = p.want.Collation
+	widened.Native.Collation = p.want.Native.Collation
+	p.keepsType = t.defined.follows && hasRoomFor(widened, p.want) && !hasRoomFor(p.want, widened)
 	for _, kind := range []dialect.ClauseKind{dialect.Default, dialect.AutoIncrement, dialect.OnUpdate} {
 		has, present := p.has[kind]
 		want, wanted := p.wanted[kind]
