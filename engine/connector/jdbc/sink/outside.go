@@ -11,6 +11,7 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/fold"
 )
 
 // Only a delete of the source may cascade into a table that the sink does not write. This file guards the deletions of whole tables
@@ -146,6 +147,26 @@ func (a bufferedBatch) hasFilteredRows() bool {
 		}
 	}
 	return false
+}
+
+// returningRows returns the deletes among some changes whose rows leave a filter and then return. An upsert needs none of these.
+func (u *unit) returningRows(changes []span, keyers []fold.KeyFunc) map[span]bool {
+	if !slices.ContainsFunc(u.arrivals, bufferedBatch.hasFilteredRows) {
+		return nil
+	}
+	returns := map[span]bool{}
+	isWrittenNext := map[rowKey]bool{}
+	for _, r := range slices.Backward(changes) {
+		t, b := u.arrivals[r.arrival].table, u.arrivals[r.arrival].batch
+		text, _ := keyers[r.arrival](nil, r.from)
+		key := rowKey{t, string(text)}
+		if isFiltered(b, r.from) && isWrittenNext[key] && t.s.Upserts() {
+			returns[r] = true
+			continue
+		}
+		isWrittenNext[key] = b.Kind(r.from) != record.Delete
+	}
+	return returns
 }
 
 func (a bufferedBatch) hasMovedKeys() bool {

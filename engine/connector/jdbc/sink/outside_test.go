@@ -270,6 +270,8 @@ func TestARowThatLeavesAFilterDeletesNoOutsideRows(t *testing.T) {
 		m := newMarkedMirror(t, db, "users")
 		m.must(m.apply("0 -D|1|0|a!", "0 -D|3|0|c"))
 		m.marked("")
+		m.must(m.apply("0 -D|2|0|b!", "0 +I|2|0|b"))
+		m.marked("")
 		m.must(m.apply("0 -D|2|0|b!", "0 +I|4|0|d"))
 		m.marked("notes")
 		m.has("users", "2|0|b 4|0|d")

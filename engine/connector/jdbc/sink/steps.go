@@ -69,7 +69,13 @@ func (u *unit) steps() (out []*step) {
 	spanOf := map[int]int{} // for each arrival, its index in the spans of the current step
 	var current *step       // nil if the next change must begin a step
 	var buf []byte
-	for _, r := range u.changesInOrder() {
+	changes := u.changesInOrder()
+	returns := u.returningRows(changes, keyers)
+	for _, r := range changes {
+		if returns[r] {
+			current = nil // or its span could come to include the row
+			continue
+		}
 		t, b := u.arrivals[r.arrival].table, u.arrivals[r.arrival].batch
 		deletes := b.Kind(r.from) == record.Delete
 		buf, _ = keyers[r.arrival](buf[:0], r.from)
