@@ -9,7 +9,7 @@ const (
 	SpreadFiles Feature = "0.6.0"
 	// BuiltInAuthority lets a cluster issue the certificates of its nodes. An older node would be locked out.
 	BuiltInAuthority Feature = "0.6.0"
-	// SealedOriginals seals the secrets in lists and in texts with the date of a start. An older node would use their masked forms.
+	// SealedOriginals seals the secrets in lists and in texts with the date of a start. An older node could not open the job.
 	SealedOriginals Feature = "0.6.0"
 	// UndoablePauses records in each job which bulk pause has paused it. An older node would forget that.
 	UndoablePauses Feature = "0.6.0"

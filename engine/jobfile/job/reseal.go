@@ -36,6 +36,9 @@ var jsonString = lazyregexp.New(`"(?:[^"\\]|\\.)*"`)
 
 // eachSealed calls visit for each sealed value in a text, with the name for which it was sealed.
 func eachSealed(name, text string, visit func(name, value string)) {
+	if name == olderReleases {
+		return
+	}
 	if strings.HasPrefix(text, sealed) {
 		visit(name, text)
 		return

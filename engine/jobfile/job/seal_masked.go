@@ -14,8 +14,12 @@ import (
 // them in with the rest of the text.
 const originals = "sealed_originals"
 
+// olderReleases is the key in originals of an empty sealed value. Earlier releases fail on it, and quote the key, instead of running the
+// job with the masked forms.
+const olderReleases = "a secret that needs release 0.6.0 or later"
+
 // SealRest returns a copy of a result of Seal in which the remaining secrets are sealed too: items of lists, and texts that refer
-// to StartVariables. It reports whether there were any. Releases before 0.6.0 would run the job with their masked forms.
+// to StartVariables. It reports whether there were any. Releases before 0.6.0 cannot open the result.
 func (s *Sealer) SealRest(v *conf.Node, sensitive func(plugin, key string) bool) (out *conf.Node, found bool) {
 	out = v.Clone()
 	shown := cutSection(out, previews)
@@ -54,6 +58,9 @@ func (s *Sealer) SealRest(v *conf.Node, sensitive func(plugin, key string) bool)
 	})
 	if !found {
 		return v, false
+	}
+	if kept.Get(olderReleases) == nil {
+		kept.Put(olderReleases, sealed)
 	}
 	if len(shown.Fields) > 0 {
 		out.Fields = append(out.Fields, conf.Entry(previews, shown))

@@ -71,6 +71,15 @@ sink { Mail { hosts = [plain, ["smtp://ann:s3cret@h"]] } }`), Options{Raw: true}
 		t.Errorf("shown without the key (%v): %s", err, conf.JSON(shown.Root))
 	}
 
+	// Release 0.5.0 opens each sealed value in its place.
+	openEach := func(_, _ string, e *conf.Field) (string, error) { return s.OpenText(e.Key, e.Value.Text) }
+	if root, _ := conf.ParseJSON("job.json", []byte(text)); changeIn(root, "", "", openEach) == nil {
+		t.Error("the previous release would run the job with masked values")
+	}
+	if s.Reseal("", text).Unreadable {
+		t.Error("a rotation takes the job for unreadable")
+	}
+
 	next, _ := NewSealer([]byte("next"))
 	if _, err := Stored("job.json", []byte(text), next.Open); !errors.Is(err, ErrOtherKey) {
 		t.Errorf("opened with another key: %v", err)
