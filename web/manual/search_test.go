@@ -34,6 +34,7 @@ func TestKeywordsLeadToAUsefulSection(t *testing.T) {
 		"kafka sasl tls":                "connectors-kafka#tls",
 		"mysql cdc privileges":          "connectors-mysql-cdc#privileges",
 		"password secret in job":        "connections#keep-a-password",
+		"lost quorum recover":           "upgrade#most-voting",
 		"known issues":                  "known-issues#known-issues",
 	} {
 		found := Search(question, 1)
