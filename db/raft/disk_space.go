@@ -44,6 +44,9 @@ type diskGuard struct {
 	free      atomic.Uint64 // free bytes, as measured last
 	broken    atomic.Bool   // the disk failed and Fatal was called
 	fatalOnce sync.Once
+
+	saving sync.Mutex
+	saved  string // the members that saveMembers has written last
 }
 
 // checkDiskSpace updates low. An error means that the node must stop.
@@ -79,7 +82,6 @@ func (d *diskGuard) watch() {
 	const membersEvery = time.Second
 	timer := time.NewTimer(0)
 	defer timer.Stop()
-	var kept string
 	var listed time.Time
 	for {
 		select {
@@ -96,19 +98,27 @@ func (d *diskGuard) watch() {
 		if !was && d.low.Load() && d.IsLeader() && d.otherVoters() > 0 {
 			_ = d.st().Stepdown(false, "") // another voter may have free space
 		}
-		if d.low.Load() || time.Since(listed) < membersEvery {
-			continue
-		}
-		listed = time.Now()
-		members, err := d.Members()
-		if text := fmt.Sprint(members); err == nil && len(members) > 0 && text != kept {
-			if err := rememberMembers(d.cfg.Dir, members); err != nil {
-				d.cfg.Log.Warn("could not save the list of members", "error", err)
-				continue
-			}
-			kept = text
+		if time.Since(listed) >= membersEvery {
+			listed = time.Now()
+			d.saveMembers()
 		}
 	}
+}
+
+// saveMembers writes the list of members if it has changed, unless disk space is low.
+func (d *diskGuard) saveMembers() {
+	d.saving.Lock()
+	defer d.saving.Unlock()
+	members, err := d.Members()
+	text := fmt.Sprint(members)
+	if err != nil || len(members) == 0 || text == d.saved || d.low.Load() {
+		return
+	}
+	if err := rememberMembers(d.cfg.Dir, members); err != nil {
+		d.cfg.Log.Warn("could not save the list of members", "error", err)
+		return
+	}
+	d.saved = text
 }
 
 // checkSpaceForCopy returns ErrDiskLow if a copy of the database would leave too little free space.

@@ -99,6 +99,7 @@ func (m *manager) Join(jr *proto.JoinRequest) error {
 	err = n.registry.admit(n.ctx, Member{ID: id, Addr: jr.Address, Voter: jr.Voter}, joining.schema)
 	n.cfg.Step(AfterAdd)
 	n.addresses.moved.forget(id)
+	n.disk.saveMembers() // commands on this host read the list as soon as the node has joined
 	return err
 }
 

@@ -177,3 +177,15 @@ func TestALaterTermReplacesAHangingLeader(t *testing.T) {
 		t.Errorf("the leader is %q", got)
 	}
 }
+
+func TestTheLeaderHasSavedAMemberWhenItsJoinEnds(t *testing.T) {
+	t.Parallel()
+	leader := single(t)
+	n := mustOpen(t, t.TempDir(), "127.0.0.1:0")
+	if err := n.Join(soon(t), []string{leader.Addr()}, false); err != nil {
+		t.Fatal(err)
+	}
+	if !HadOthers(leader.cfg.Dir) {
+		t.Errorf("the leader's list has only %v", LastAddresses(leader.cfg.Dir))
+	}
+}
