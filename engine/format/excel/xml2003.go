@@ -235,8 +235,11 @@ func (s *sheet2003) row(r *row) error {
 			if column > maxColumns {
 				return damaged(fmt.Errorf("it has more than %d columns", maxColumns))
 			}
-			if s.tall != nil {
-				down, _ := textvalue.ParseInt([]byte(p.attribute("MergeDown"))) // an invalid number merges nothing
+			if s.tall != nil && p.attribute("MergeDown") != "" {
+				down, isNumber := textvalue.ParseInt([]byte(p.attribute("MergeDown")))
+				if !isNumber {
+					return damaged(fmt.Errorf("a merged cell in row %d has no valid height", r.number))
+				}
 				s.tall.add(place{r.number, int(column - 1)}, r.number+down)
 			}
 			c = r.at(int(column - 1))

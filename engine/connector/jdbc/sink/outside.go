@@ -158,7 +158,10 @@ func (u *unit) returningRows(changes []span, keyers []fold.KeyFunc) map[span]boo
 	isWrittenNext := map[rowKey]bool{}
 	for _, r := range slices.Backward(changes) {
 		t, b := u.arrivals[r.arrival].table, u.arrivals[r.arrival].batch
-		text, _ := keyers[r.arrival](nil, r.from)
+		text, isComparable := keyers[r.arrival](nil, r.from)
+		if !isComparable {
+			continue
+		}
 		key := rowKey{t, string(text)}
 		if isFiltered(b, r.from) && isWrittenNext[key] && t.s.Upserts() {
 			returns[r] = true

@@ -41,8 +41,15 @@ func callsHyperlink(record []byte) bool {
 // linkOf reads the record of a link ([MS-OSHARED] 2.3.7.1). What a damaged one lacks is empty.
 func linkOf(record []byte) (l Link) {
 	const (
-		hasAddress, hasPlace, hasLabel, hasFrame, addressIsText = 0x01, 0x08, 0x10, 0x80, 0x100
-		urlClass, fileClass                                     = 0x79EAC9E0, 0x00000303 // the starts of their IDs
+		hasAddress    = 0x01
+		hasPlace      = 0x08
+		hasLabel      = 0x10
+		hasFrame      = 0x80
+		addressIsText = 0x100
+
+		// The starts of the IDs of these classes.
+		urlClass  = 0x79EAC9E0
+		fileClass = 0x00000303
 	)
 	f := fields(record)
 	f.take(28)
