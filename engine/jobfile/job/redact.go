@@ -21,11 +21,13 @@ func Redact(v *conf.Node, sensitive func(plugin, key string) bool) *conf.Node {
 	if out != nil {
 		out.Remove(templates)
 		out.Remove(decrypted)
-		eachSecret(out, "", "", sensitive, func(e *conf.Field) { e.Value = conf.TextAt(e.Value.Pos, Masked) })
+		eachSecret(out, "", "", sensitive, maskField)
 		maskTexts(out)
 	}
 	return out
 }
+
+func maskField(e *conf.Field) { e.Value = conf.TextAt(e.Value.Pos, Masked) }
 
 func maskTexts(v *conf.Node) {
 	if v.Kind == conf.String {

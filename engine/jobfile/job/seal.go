@@ -66,17 +66,16 @@ func previewKey(text string) string {
 func (s *Sealer) Seal(v *conf.Node, sensitive func(plugin, key string) bool) (*conf.Node, error) {
 	out := v.Clone()
 	var shown []*conf.Field
+	hasOriginal := maskedInPlace(out)
 	err := changeIn(out, "", "", func(plugin, path string, e *conf.Field) (string, error) {
 		text, key := e.Value.Text, path+e.Key
 		switch {
-		case strings.HasPrefix(text, sealed), text == "", e.Value.Kind == conf.Null, path == previews+".":
+		case strings.HasPrefix(text, sealed), text == "", e.Value.Kind == conf.Null, path == previews+".", hasOriginal[e.Value]:
 			return text, nil
 		case key == "env.job.name" && secret.Contains(text):
 			return secret.Mask(text), nil
 		}
-		name := strings.ToLower(e.Key)
-		isShaded := name != "username" && slices.Contains(shaded, name)
-		whole := sensitive(plugin, e.Key) || sensitive(plugin, key) || isShaded || textHolds(e.Value, plugin, key+".", sensitive)
+		whole := isSecretOption(plugin, path, e.Key, sensitive) || textHolds(e.Value, plugin, key+".", sensitive)
 		// A schedule fills in its start in the stored text, which it cannot do in a sealed value.
 		if !whole && (!secret.Contains(text) || refersToStart(text)) {
 			return text, nil
@@ -93,6 +92,13 @@ func (s *Sealer) Seal(v *conf.Node, sensitive func(plugin, key string) bool) (*c
 		out.Fields = append(out.Fields, conf.Entry(previews, all))
 	}
 	return out, err
+}
+
+// isSecretOption reports whether the whole value of an option is a secret. path leads to the option from its plugin.
+func isSecretOption(plugin, path, key string, sensitive func(plugin, key string) bool) bool {
+	name := strings.ToLower(key)
+	isShaded := name != "username" && slices.Contains(shaded, name)
+	return sensitive(plugin, key) || sensitive(plugin, path+key) || isShaded
 }
 
 // cutSection removes a section from a configuration and returns it, or an empty one.

@@ -7,6 +7,7 @@ import (
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 )
 
 // originals is the section of a stored job that has the sealed form of each value which is masked in its place. The key is a digest
@@ -24,14 +25,14 @@ func (s *Sealer) SealRest(v *conf.Node, sensitive func(plugin, key string) bool)
 	out = v.Clone()
 	shown := cutSection(out, previews)
 	kept := cutSection(out, originals)
-	isSecretItem := map[*conf.Node]bool{}
+	maskedForms := s.openDatedMaps(out, sensitive)
 	eachSecret(out, "", "", sensitive, func(e *conf.Field) {
 		if strings.EqualFold(e.Key, "username") {
 			return
 		}
 		eachValue(e.Value, "", func(list *conf.Node, _ string) {
 			for _, item := range list.Items {
-				isSecretItem[item] = true
+				maskedForms[item] = Masked
 			}
 		})
 	})
@@ -39,9 +40,9 @@ func (s *Sealer) SealRest(v *conf.Node, sensitive func(plugin, key string) bool)
 		if v.Kind != conf.String || v.Text == "" || strings.HasPrefix(v.Text, sealed) {
 			return
 		}
-		masked := secret.Mask(v.Text)
-		if isSecretItem[v] {
-			masked = Masked
+		masked, known := maskedForms[v]
+		if !known {
+			masked = secret.Mask(v.Text)
 		}
 		place := change.Digest(path)
 		if masked == v.Text || kept.Get(place) != nil {
@@ -67,6 +68,47 @@ func (s *Sealer) SealRest(v *conf.Node, sensitive func(plugin, key string) bool)
 	}
 	out.Fields = append(out.Fields, conf.Entry(originals, kept))
 	return out, true
+}
+
+// openDatedMaps opens the sealed maps that are written as texts and refer to StartVariables, such as the body of a request with a
+// password. It returns their masked forms.
+func (s *Sealer) openDatedMaps(root *conf.Node, sensitive func(plugin, key string) bool) map[*conf.Node]string {
+	maskedForms := map[*conf.Node]string{}
+	_ = changeIn(root, "", "", func(plugin, path string, e *conf.Field) (string, error) {
+		stored := e.Value.Text
+		if !strings.HasPrefix(stored, sealed) || isSecretOption(plugin, path, e.Key, sensitive) {
+			return stored, nil
+		}
+		text, err := s.OpenText(e.Key, stored)
+		if err != nil || !refersToStart(text) { // a start reports what cannot be opened
+			return stored, nil
+		}
+		tree := option.Inline(conf.TextAt(e.Value.Pos, text), conf.Object)
+		eachSecret(tree, plugin, path+e.Key+".", sensitive, maskField)
+		maskTexts(tree)
+		masked := string(conf.JSON(tree))
+		if tree.Kind != conf.Object || !strings.Contains(masked, Masked) || masked == text {
+			return stored, nil
+		}
+		maskedForms[e.Value] = masked
+		return text, nil
+	})
+	return maskedForms
+}
+
+// maskedInPlace returns the values that SealRest has masked.
+func maskedInPlace(root *conf.Node) map[*conf.Node]bool {
+	kept := root.Get(originals)
+	if kept == nil {
+		return nil
+	}
+	found := map[*conf.Node]bool{}
+	eachValue(root, "", func(v *conf.Node, path string) {
+		if strings.Contains(v.Text, Masked) && kept.Value.Get(change.Digest(path)) != nil {
+			found[v] = true
+		}
+	})
+	return found
 }
 
 // openRest reverses SealRest, and fills in the start.

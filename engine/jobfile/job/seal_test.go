@@ -44,12 +44,13 @@ func TestSealedValuesCanOnlyBeOpenedWithTheirKey(t *testing.T) {
 func TestItemsOfListsAndDatedTextsAreSealed(t *testing.T) {
 	t.Parallel()
 	file, err := Parse("job.conf", []byte(`source { Http { url = "http://h/${run_date}?token=s3cret${run_time}", password = s3cret, keys = [s3cret]
-		body = """{"day": "${run_date}", "api_key": "s3cret"}""", proxy = "http://ann:s3cret@proxy" } }
+		body = """{"day": "${run_date}", "api_key": "s3cret"}""", proxy = "http://ann:s3cret@proxy"
+		login = """{"day": "${run_date}", "password": "s3cret", "keys": ["s3cret"]}""" } }
 sink { Mail { hosts = [plain, ["smtp://ann:s3cret@h"]] } }`), Options{Raw: true})
 	if err != nil {
 		t.Fatal(err)
 	}
-	sensitive := func(_, key string) bool { return key == "keys" }
+	sensitive := func(_, key string) bool { return strings.HasSuffix(key, "keys") }
 	s, _ := NewSealer([]byte("key"))
 	seal := func(root *conf.Node) string {
 		root, err := s.Seal(root, sensitive)
