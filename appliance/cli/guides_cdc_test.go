@@ -20,6 +20,7 @@ func TestTheFirstLiveCopy(t *testing.T) {
 	shop := r.UseServers("postgres", "mysql")
 	r.Must(fmt.Sprintf("mysql -e 'CREATE DATABASE %[1]s'; psql -c 'CREATE DATABASE %[1]s'", shop))
 	r.Follow(strings.Split(manual.Page(t, "cdc.md"), "\n## ")[1])
+	r.Must("seikan verify shop.conf")
 }
 
 // TestTheREADMECopiesADatabase runs the commands for servers, which must print no warning.
@@ -46,6 +47,7 @@ func TestGuideMigratesMySQL(t *testing.T) {
 	r := manual.NewReader(t)
 	r.UseServers("postgres", "mysql")
 	r.FollowSections("migration.md", "Migrate MySQL to PostgreSQL")
+	r.Follow("```sh\n" + `test "$(psql shop -Atc "SELECT nextval('orders_id_seq')")" = 4` + "\n```")
 }
 
 func TestGuideUpgradesPostgres(t *testing.T) {
@@ -53,7 +55,10 @@ func TestGuideUpgradesPostgres(t *testing.T) {
 	r := manual.NewReader(t)
 	r.UseServers("postgres", "postgres17")
 	r.CreateSampleDatabase()
+	r.Follow("```sh\n" + `psql -p 5432 shop -c "SET ROLE shop_owner" -c "CREATE VIEW open_orders AS SELECT id FROM orders WHERE status = 'new'"` + "\n```")
 	r.FollowSections("migration.md", "Upgrade PostgreSQL")
+	r.Follow("```sh\n" + `test "$(psql -p 5433 shop -Atc "SELECT count(*), nextval('orders_id_seq') FROM open_orders")" = '2|4'
+test -z "$(psql -p 5432 shop -Atc "SELECT slot_name FROM pg_replication_slots WHERE database = current_database()")"` + "\n```")
 }
 
 // TestGuideChecksACloudDatabase runs the only commands of that guide that do not need the provider.
@@ -77,6 +82,7 @@ func TestGuideMirrorsIntoIceberg(t *testing.T) {
 	r.Program("python3", fmt.Sprintf("#!/bin/sh\nHOME=%q PATH=%q exec %q python \"$@\"\n", os.Getenv("HOME"), os.Getenv("PATH"), script))
 	r.CreateSampleDatabase()
 	r.FollowSections("connectors/iceberg.md", "Example")
+	r.CutOver()
 }
 
 func TestGuideMirrorsIntoASearchIndex(t *testing.T) {
@@ -87,4 +93,5 @@ func TestGuideMirrorsIntoASearchIndex(t *testing.T) {
 	r.UseServers("postgres")
 	r.CreateSampleDatabase()
 	r.FollowSections("connectors/elasticsearch.md", "Example")
+	r.CutOver()
 }

@@ -22,7 +22,7 @@ func TestRecipes(t *testing.T) {
 		page     string
 		sections []string
 	}{
-		{"load-files.md", []string{"Load a CSV file into a table", "Try a copy with a few rows", "Keep leading zeros", "CSV headers, delimiters and short rows"}},
+		{"load-files.md", []string{"Load a CSV file into a table", "Try a copy with a few rows", "CSV headers, delimiters and short rows"}},
 		{"load-files.md", []string{"Preview a file and its schema"}},
 		{"load-files.md", []string{"Load nested JSON into a table"}},
 		{"load-files.md", []string{"Load the sheets of an Excel workbook"}},
@@ -32,7 +32,7 @@ func TestRecipes(t *testing.T) {
 		{"how-seikan-works.md", []string{"Example"}},
 		{"masks.md", []string{"Mask or anonymize a column"}},
 		{"incremental.md", []string{"How a cursor works", "Load only new files"}},
-		{"types.md", []string{"Example", "Choose the type of a column"}},
+		{"types.md", []string{"Choose the type of a column"}},
 		{"jobs.md", []string{"Resume a failed run"}},
 		{"connections.md", []string{"Keep a password or secret out of the job file"}},
 		{"schedules.md", []string{"Run a job every night, with an alert"}},

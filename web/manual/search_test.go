@@ -36,6 +36,11 @@ func TestKeywordsLeadToAUsefulSection(t *testing.T) {
 		"password secret in job":        "connections#keep-a-password",
 		"lost quorum recover":           "upgrade#most-voting",
 		"known issues":                  "known-issues#known-issues",
+
+		"copy postgres to mysql": "copy-database#copy-postgresql-to-mysql",
+		"only new rows":          "incremental#copy-only-new-rows",
+		"postgres cdc setup":     "connectors-postgres-cdc#setup",
+		"copy all tables":        "copy-database#copy-a-database",
 	} {
 		found := Search(question, 1)
 		if len(found) == 0 {
@@ -52,7 +57,6 @@ func TestKeywordsLeadToAUsefulSection(t *testing.T) {
 func TestAUsefulSectionIsInTheShortList(t *testing.T) {
 	t.Parallel()
 	for question, useful := range map[string]string{
-		"copy all tables":                  "copy-database#copy-a-database",
 		"check seatunnel compatibility":    "switch#check-the-job-files",
 		"upgrade version":                  "upgrade#upgrade",
 		"truncate target table":            "job-files#save-modes",

@@ -63,6 +63,7 @@ func TestChangesArriveInClickHouse(t *testing.T) {
 		r.UseServers("postgres")
 		r.CreateSampleDatabase()
 		r.FollowSections("connectors/clickhouse.md", "Example")
+		r.CutOver()
 	})
 	t.Run("killed_before_the_first_checkpoint", func(t *testing.T) {
 		seeds.Variation(t)

@@ -58,6 +58,7 @@ type Reader struct {
 	pairs   []string // for Replace
 	exports string
 	running *terminal // of the command that runs until it is stopped; nil if there is none
+	started string    // that command
 }
 
 // NewReader returns a reader whose PATH has the program.
@@ -104,6 +105,7 @@ func (r *Reader) block(prose, language, code string) {
 		command, want := cutCommand(strings.TrimPrefix(code, "$ "))
 		r.running = r.start("exec " + command)
 		r.running.shown = want
+		r.started = command
 		r.running.await(want)
 	case strings.HasPrefix(code, "^C"):
 		r.running.interrupt(strings.TrimPrefix(code, "^C"))
@@ -118,6 +120,14 @@ func (r *Reader) block(prose, language, code string) {
 			r.step(cutCommand(step))
 		}
 	}
+}
+
+// CutOver stops the seikan copy --follow that an example has left running, and ends it with --cutover.
+func (r *Reader) CutOver() {
+	r.t.Helper()
+	r.running.interrupt("\n…\nCut over now? [y/N]: n\n…\n")
+	r.running = nil
+	r.step(r.started+" --cutover", "…\nThe cutover is complete: later changes to the source are not copied.\n…\n")
 }
 
 // cutCommand splits a text after its first line that does not end with a backslash.
