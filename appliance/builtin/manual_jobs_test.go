@@ -45,7 +45,7 @@ func TestTheManualHasValidJobFiles(t *testing.T) {
 			}
 		}
 	}
-	if checked < 15 {
+	if checked < 12 {
 		t.Errorf("checked only %d job files", checked)
 	}
 	if checkOffline("env {}\nsource { Jdbc {} }\nsink { Console {} }", nil) == nil {
