@@ -90,6 +90,7 @@ func (a *jobAPI) saveSchedule(ctx context.Context, q api.ScheduleRequest) (v sch
 		Text:     q.Job.Source,
 		Format:   q.Job.SourceFormat,
 		Resolved: string(conf.JSON(file.Plain())),
+		Path:     q.Job.Path,
 		Hook:     &hook,
 		Settings: savedjob.Settings{Schedule: q.Times, Timezone: q.Zone, AfterFailure: q.AfterFailure},
 	}); err != nil {

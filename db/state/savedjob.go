@@ -28,6 +28,8 @@ type SavedJob struct {
 	Owner        string    // who saved this version
 	Changed      time.Time // when
 	Group        string    // empty: none; only SaveJob and a GroupChange store it
+	// File is the path from which the job was last saved. It belongs to no version, and a node of release 0.5.0 drops it.
+	File string
 
 	// These describe a pause. They are zero without one, and after a node of release 0.5.0 has written the row.
 	PausedBy string

@@ -80,6 +80,7 @@ type Origin struct {
 type storedOrigin struct {
 	Origin
 	Pause storedPause `json:"pause,omitzero"`
+	File  string      `json:"file,omitempty"`
 }
 
 type storedPause struct {
@@ -162,6 +163,7 @@ func (s *SavedJob) scanTrigger(r *row) {
 	var origin storedOrigin
 	r.decode(&origin)
 	s.Origin = origin.Origin
+	s.File = origin.File
 	if s.Paused && origin.Pause.AtMS != 0 {
 		s.PausedBy = origin.Pause.By
 		s.PausedAt = time.UnixMilli(origin.Pause.AtMS).UTC()
@@ -173,7 +175,7 @@ func (s *SavedJob) scanTrigger(r *row) {
 
 // triggerValues returns the values of the triggerColumns.
 func (s *SavedJob) triggerValues() []any {
-	origin := storedOrigin{Origin: s.Origin}
+	origin := storedOrigin{Origin: s.Origin, File: s.File}
 	if s.Paused && !s.PausedAt.IsZero() {
 		origin.Pause = storedPause{s.PausedBy, s.PausedAt.UnixMilli(), s.PauseID}
 	}

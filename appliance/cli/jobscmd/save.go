@@ -88,7 +88,8 @@ func readInto(ctx context.Context, t *terminal.Terminal, p connect.Target, r *sa
 	r.Text = string(file.Text)
 	r.Format = job.FormatOf(path)
 	r.Resolved = string(conf.JSON(file.Plain()))
-	return nil
+	r.Path, err = filepath.Abs(path)
+	return err
 }
 
 // printChanges fails if a job was saved but could not be started.

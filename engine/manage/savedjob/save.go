@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"path/filepath"
 	"slices"
 	"strings"
 	"unicode"
@@ -49,6 +50,8 @@ type Request struct {
 	// DuplicateOf names the saved job whose file Text is, with other targets. The new job gets its secrets and settings, and is
 	// paused. It gets a replication slot, publication, server ID and consumer group of its own, whatever Text says.
 	DuplicateOf string `json:"duplicate_of,omitempty"`
+	// Path is the absolute path of the job file, which no save mode of the job then deletes. Without it, the job keeps its earlier one.
+	Path string `json:"path,omitempty"`
 	// Hook, if set, replaces the sealed target of --on-failure and ends a pause, as seikan schedule does.
 	Hook *string `json:"-"`
 }
@@ -85,6 +88,7 @@ const Later = "later"
 
 const (
 	maxName = 255 // bytes
+	maxPath = 4096
 	maxFile = 1 << 20
 	maxNote = 200 // characters
 	// maxReviews is how often a request is reviewed while others change its job.
@@ -98,6 +102,9 @@ func (v *Service) Save(ctx context.Context, r Request) (out Result, err error) {
 	}
 	if utf8.RuneCountInString(r.Note) > maxNote || strings.ContainsFunc(r.Note, unicode.IsControl) {
 		return out, submit.Invalid("note: expected one line of at most %d characters", maxNote)
+	}
+	if r.Path != "" && (!filepath.IsAbs(r.Path) || len(r.Path) > maxPath) {
+		return out, submit.Invalid("path: expected an absolute path of at most %d bytes, not %.70q", maxPath, r.Path)
 	}
 	if r.Hook == nil { // seikan schedule works with all releases, and has no limit
 		if max(len(r.Text), len(r.Resolved)) > maxFile {
@@ -159,6 +166,7 @@ func (v *Service) saveReviewed(ctx context.Context, r Request, run state.Submit)
 			out.Change = "unchanged"
 		}
 		if !r.DryRun {
+			s.File = cmp.Or(r.Path, s.File) // moving the file is no change of the job
 			*stored = s
 		}
 		return nil

@@ -343,6 +343,8 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, how startRequest,
 	}
 	if filepath.IsAbs(s.Name) { // a job without a name is saved under its path
 		run.File = s.Name
+	} else {
+		run.NamedFile = s.File
 	}
 	if resume {
 		run.RestoredFrom = "latest"
