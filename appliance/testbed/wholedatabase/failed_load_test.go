@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -195,4 +196,30 @@ func TestP15ARestartEmptiesOnlyTheRowsOfItsCopy(t *testing.T) {
 			target.expect("SELECT n FROM audit ORDER BY n", "1, 2")
 		})
 	}
+}
+
+func TestP16ALoadWithoutALedgerIsInDoubtOnlyFromItsCommitOn(t *testing.T) {
+	t.Parallel()
+	d := newDatabase(t, "postgres", fmt.Sprintf(checkedTable, ""))
+	state := t.TempDir()
+	args := []string{"copy", csvFile(t, "id,n\n1,1\n2,1\n"), d.url + "/t", "--set", "is_exactly_once=false"}
+	killDuringCommit(t, d, state, args)
+	contains(t, seikan(t, state, 1, args...), "while it committed", "--yes")
+	d.run("DELETE FROM hold")
+	d.arrives(countIDs, "3 3")
+	contains(t, seikan(t, state, 1, args...), "while it committed", "--yes")
+	seikan(t, state, 0, append(args, "--yes")...)
+	d.expect(countIDs, "5 3")
+
+	args[1] = csvFile(t, "id,n\n"+strings.Repeat("7,1\n", 200_000))
+	slow := append(slices.Clip(args), "--set", "read_limit.rows_per_second=10000")
+	d.run("CREATE SEQUENCE begun; ALTER TABLE t ADD CHECK (id <> 7 OR nextval('begun') > 0)")
+	load := testbed.StartBackground(t, state, filepath.Join(t.TempDir(), "output"), slow...)
+	d.arrives("SELECT is_called FROM begun", "t")
+	load.Kill()
+	if err := os.WriteFile(args[1], []byte("id,n\n7,1\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	seikan(t, state, 0, args...)
+	d.expect(countIDs, "6 4")
 }

@@ -153,6 +153,11 @@ func (d *decision) leftRows() {
 			advice.New("look for duplicates afterwards"))
 		return
 	}
+	if d.left.CommitsAt > 0 {
+		d.addMessage(LeftRows, Refusal, advice.New("job %s of %s was interrupted while it committed this input, so the target may have "+
+			"its rows already\n  nothing was written; look at the target, and add --yes if it lacks them", job, began))
+		return
+	}
 	d.addMessage(LeftRows, Refusal, advice.New("job %s of %s did not finish and seems to have left rows of this input in the target, "+
 		"which this copy would add again\n  nothing was written; "+LeftRowsRemedy, job, began))
 }

@@ -46,9 +46,12 @@ const (
 type leftRows struct {
 	Before int64    `json:"before"` // rows of the target before the load; 0 if they were not counted
 	Sample []uint64 `json:"sample"` // see Input
-	// Uncounted indicates that only the target's record tells whether the load has committed. A kill is too rare to count a
-	// large table before each atomic load.
-	Uncounted bool   `json:"uncounted,omitempty"`
+	// Uncounted indicates that Before does not tell whether the load has committed. A kill is too rare to count a large table before
+	// each atomic load.
+	Uncounted bool `json:"uncounted,omitempty"`
+	// CommitsAt is the number of the checkpoint at which an Uncounted load commits, or 0 if the target keeps a record of the load.
+	// The state records a checkpoint before its barrier, so the commit is in doubt from then on.
+	CommitsAt int64  `json:"commits_at,omitempty"`
 	JobID     string `json:"job,omitempty"`
 	SameJob   string `json:"same_job,omitempty"` // see Guard.sameJob
 }
@@ -124,8 +127,13 @@ func (g *Guard) describeLoad(ctx context.Context, t *target) {
 		l.note.Before, l.counted = t.countRows(ctx)
 	}
 	l.note.Uncounted = g.isAtomic() && !g.Intent.Load.IntoEmpty
-	if g.detectsKill() {
-		l.note.Sample = g.Intent.Load.Sample(ctx)
+	l.note.Sample = g.Intent.Load.Sample(ctx)
+	if !l.note.Uncounted || t.RecordsLoads {
+		return
+	}
+	l.note.CommitsAt = 1
+	if savesSplits := t.sink.Guarantee == plugin.Ledger && t.pipeline.Source.Source.Traits().Varies; savesSplits {
+		l.note.CommitsAt++
 	}
 }
 
@@ -133,9 +141,6 @@ func (g *Guard) describeLoad(ctx context.Context, t *target) {
 func (g *Guard) isAtomic() bool {
 	return g.Intent.Load.Atomic || g.load.target.sink.Guarantee == plugin.TwoPhaseCommit
 }
-
-// detectsKill reports whether the next run can tell that this one was killed after a commit.
-func (g *Guard) detectsKill() bool { return !g.load.note.Uncounted || g.load.target.RecordsLoads }
 
 // earlierLoads returns the loads since the job has last finished, and those of other jobs into the same tables.
 func (g *Guard) earlierLoads(ctx context.Context, t *target, past history, withNotes bool) (loads []earlierLoad, err error) {
@@ -156,9 +161,6 @@ func (g *Guard) earlierLoads(ctx context.Context, t *target, past history, withN
 		others, err := g.loadsOfOtherFiles(ctx)
 		if err != nil {
 			return nil, err
-		}
-		if len(others) > 0 && !g.detectsKill() { // only their samples tell that they had this input
-			g.load.note.Sample = g.Intent.Load.Sample(ctx)
 		}
 		loads = append(loads, others...)
 	}
@@ -238,6 +240,9 @@ func (g *Guard) repeats(ctx context.Context, earlier earlierLoad) (bool, error) 
 	if g.Intent.Confirmed {
 		return true, nil
 	}
+	if mayHaveCommitted, err := g.hasReachedCommit(ctx, earlier); err != nil || !mayHaveCommitted {
+		return false, err
+	}
 	committed, err := earlier.committedRows(ctx)
 	if err != nil {
 		return false, err
@@ -262,6 +267,15 @@ func (g *Guard) repeats(ctx context.Context, earlier earlierLoad) (bool, error) 
 		return true, nil
 	}
 	return g.Intent.Load.Contains(ctx, earlier.Sample)
+}
+
+// hasReachedCommit reports whether a load has begun the checkpoint leftRows.CommitsAt. It is true of a load without one.
+func (g *Guard) hasReachedCommit(ctx context.Context, e earlierLoad) (bool, error) {
+	if e.CommitsAt == 0 {
+		return true, nil
+	}
+	pipelines, err := g.Jobs.Pipelines(ctx, e.JobID)
+	return slices.ContainsFunc(pipelines, func(p state.Pipeline) bool { return p.LastCheckpoint >= e.CommitsAt }), err
 }
 
 // sharesHalf reports whether other has at least half of the rows of a sample that is not empty.
@@ -327,7 +341,7 @@ func (g *Guard) beginLoad(ctx context.Context) error {
 			return err
 		}
 	}
-	if g.load.target == nil || !g.detectsKill() {
+	if g.load.target == nil {
 		return nil
 	}
 	return g.Jobs.Notes(g.JobID).Set(ctx, notekey.LeftRows(), string(g.load.note.encode()))
