@@ -4,6 +4,7 @@ package sink
 
 import (
 	"testing"
+	"time"
 
 	"seikan/engine/connector/jdbc/jdbctest"
 	"seikan/engine/foundation/retry"
@@ -47,5 +48,54 @@ func TestAWriterKeepsThePositionOfARestoredTarget(t *testing.T) {
 		}
 		jdbctest.WantRows(t, jdbctest.Rows(t, db, "SELECT id FROM t"), "1")
 		jdbctest.WantRows(t, jdbctest.Rows(t, db, "SELECT position_rows FROM seikan_ledger WHERE split_id = 's'"), "1")
+	})
+}
+
+func TestAnIdleStreamNoticesARestoredTarget(t *testing.T) {
+	t.Parallel()
+	everywhere(t, func(t *testing.T, db string) {
+		s, task := mustSink(t, db, plugintest.Schema(), exactlyOnce), plugintest.Task(t, 1)
+		if err := s.(plugin.TablePreparer).PrepareTable(t.Context(), task); err != nil {
+			t.Fatal(err)
+		}
+		opened, err := plugin.OpenWriter(t.Context(), s, task, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer opened.Close()
+		w := opened.(resumer)
+		w.first.block.fenceable = true
+		b := plugintest.Batch(plugintest.Schema(), "s", 0, 2)
+		defer b.Release()
+		if err := w.Write(t.Context(), 0, b); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := w.Prepare(t.Context(), record.Barrier{}); err != nil {
+			t.Fatal(err)
+		}
+		for _, step := range []struct {
+			statement string
+			isDue     bool
+		}{
+			{"DELETE FROM t WHERE id = 1", false},
+			{"UPDATE seikan_ledger SET attempt = attempt", false},
+			{"UPDATE seikan_ledger SET position_rows = 1", false},
+			{"UPDATE seikan_ledger SET position_rows = 2", false}, // the restore of a current dump has finished
+			{"UPDATE seikan_ledger SET position_rows = 1", false},
+			{"DROP TABLE seikan_ledger", true},
+		} {
+			jdbctest.Exec(t, db, step.statement)
+			w.idleCheck.due = time.Unix(0, 0)
+			w.PrepareDue()
+			w.idleCheck.running.Wait()
+			if w.PrepareDue() != step.isDue {
+				t.Fatalf("after %s, a checkpoint is due: %v", step.statement, !step.isDue)
+			}
+		}
+		_, err = w.Prepare(t.Context(), record.Barrier{})
+		jdbctest.WantError(t, err, "restored")
+		if retry.IsPermanent(err) {
+			t.Errorf("the job does not retry: %v", err)
+		}
 	})
 }

@@ -38,6 +38,7 @@ type writer struct {
 	byInput   map[string]*tableWriter // see tableOf
 	positions *ledger.Positions       // nil without a ledger
 	fence     fence
+	idleCheck idleCheck
 
 	waiting []*tableWriter // tables with buffered rows, in the order of their first ones
 	rows    int
