@@ -17,6 +17,7 @@ import (
 	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 	"seikan/engine/connector/jdbc/jdbctest"
+	"seikan/engine/plugin/location"
 )
 
 // events is a job that appends the new rows of a table. Its fields may change between its runs.
@@ -158,7 +159,31 @@ func TestP17ARecordTellsWhetherTheCursorApplies(t *testing.T) {
 	})
 }
 
-// An SQLite file cannot prove that it is the one that has moved.
+func TestP17ARenamedDatabaseFileKeepsItsCursor(t *testing.T) {
+	t.Parallel()
+	source, target := newDatabase(t, "sqlite", eventsTable+"INSERT INTO events VALUES (5)"), newDatabase(t, "sqlite", eventsLog)
+	if location.Birth(source.file()) == "" {
+		t.Skip("the file system does not tell when a file was created")
+	}
+	state, renamed := t.TempDir(), filepath.Join(t.TempDir(), "renamed.db")
+	copyFrom := func(file, counts string) {
+		t.Helper()
+		seikan(t, state, 0, "copy", "sqlite:"+file+"/events", "sqlite:"+target.file()+"/events", "--incremental=id", "--set=enable_upsert=false")
+		target.expect(eventCounts, counts)
+	}
+	copyFrom(source.file(), "1 1")
+	source.run("INSERT INTO events VALUES (6)")
+	if err := os.Rename(source.file(), renamed); err != nil {
+		t.Fatal(err)
+	}
+	copyFrom(renamed, "2 2")
+	source.run(eventsTable + "INSERT INTO events VALUES (1)") // the successor under the old name
+	copyFrom(source.file(), "3 3")
+	copyFrom(newDatabase(t, "sqlite", eventsTable+"INSERT INTO events VALUES (2)").file(), "4 4")
+	copyFrom(renamed, "4 4")
+}
+
+// A copy of an SQLite file cannot prove that it is the one that has moved.
 func TestP17AnUnsureSourceNeedsItsUser(t *testing.T) {
 	t.Parallel()
 	state, target := t.TempDir(), newDatabase(t, "postgres", eventsLog)

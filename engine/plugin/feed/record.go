@@ -49,6 +49,7 @@ type Origin struct {
 	Database string `json:"database,omitempty"` // only the name of the database or bucket
 	Instance string `json:"instance,omitempty"` // the database in one process of its server
 	Account  string `json:"account,omitempty"`  // the login of a cursor, which may decide its schema and its rows
+	File     string `json:"file,omitempty"`     // the file of the database on its machine, under any name
 	Slot     string `json:"slot,omitempty"`     // the replication slot that the feed reads
 }
 
@@ -71,6 +72,7 @@ type Witness struct {
 	// Instance is equal only for the same database in the same process of a server. It is "" if the server does not tell.
 	Instance string
 	Account  string // see Origin
+	File     string // see Origin
 	// Folders has the absolute paths of the tables of a local source, by table.
 	Folders map[string]string
 	Slot    string   // the replication slot that the source reads, or ""
@@ -81,6 +83,8 @@ type Witness struct {
 func Compare(earlier, now Origin, slots []string) Likeness {
 	hasSameLocation := now.Location != "" && now.Location == earlier.Location
 	switch {
+	case now.File != "" && now.File == earlier.File && now.Table == earlier.Table:
+		return Same
 	case !hasSameLocation && (now.Table != earlier.Table || now.Database != earlier.Database):
 		return Other
 	case now.Account != earlier.Account:

@@ -153,7 +153,7 @@ func OriginOf(w feed.Witness) feed.Origin {
 		return change.Digest(text)
 	}
 	return feed.Origin{Address: digest(w.Place), Database: digest(w.Database), Instance: digest(w.Instance),
-		Account: digest(w.Account), Slot: w.Slot}
+		Account: digest(w.Account), File: digest(w.File), Slot: w.Slot}
 }
 
 // Origin returns that of a table of the source.

@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/feed"
+	"seikan/engine/plugin/location"
 )
 
 // Place returns the address of the database, with the schema in which it finds tables. It has no user and no other parameters.
@@ -38,6 +39,9 @@ func (c Config) Witness(ctx context.Context, d dialect.Dialect, conn *sql.Conn) 
 		host, _ := os.Hostname() // without one, all machines look alike
 		w.Database = filepath.Base(file)
 		w.Instance = host + " " + file
+		if birth := location.Birth(file); birth != "" {
+			w.File = host + " " + birth
+		}
 	}
 	server := d.Abilities().Server
 	if server == nil {
