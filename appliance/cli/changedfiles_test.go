@@ -116,3 +116,32 @@ func TestWhatACopyInfersFromNewFilesIsNoEdit(t *testing.T) {
 		}
 	})
 }
+
+func TestARestoreReportsOnlyEditsOfDeliveredFiles(t *testing.T) {
+	t.Parallel()
+	for _, isEdited := range []bool{false, true} {
+		t.Run(fmt.Sprint("edited=", isEdited), func(t *testing.T) {
+			d := newSecondDay(t, "")
+			d.loadFiles("", "")
+			d.file("j.conf", fmt.Sprintf(`env { job.name = j, job.retry.times = 0, checkpoint.interval = 100, read_limit.rows_per_second = 20 }
+source { LocalFile { path = in, file_format_type = csv, schema { fields { id = int, total = int } } } }
+sink { %s }`, d.sink))
+			rows := strings.Repeat("2,2\n", 25) // until a checkpoint has the file before them
+			for name, text := range map[string]string{"1": "1,1\n", "2": rows, "3": "3,bad\n", "4": rows, "5": "5,bad\n"} {
+				d.file("in/"+name+".csv", text)
+			}
+			d.output(1, "run", "j.conf")
+			d.file("in/0.csv", "9,9\n")
+			d.file("in/3.csv", "3,3\n")
+			if isEdited {
+				d.file("in/1.csv", "1,100\n")
+			}
+			d.output(1, "run", "j.conf", "--restore", "last")
+			d.file("in/5.csv", "5,5\n")
+			output := d.output(0, "run", "j.conf", "--restore", "last")
+			if strings.Contains(output, "was written again") != isEdited || strings.Contains(output, "3.csv") {
+				t.Errorf("wrong differences:\n%s", output)
+			}
+		})
+	}
+}

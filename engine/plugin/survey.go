@@ -33,6 +33,9 @@ type WitnessSource interface {
 type VersionedSource interface {
 	// Versions yields the name of each file, and a text that changes with its content, or "" if there is none.
 	Versions() iter.Seq2[string, string]
+	// CheckRestored reports the files that have changed since a checkpoint delivered them. state is that of its enumerator, and open
+	// are its splits. It returns the state with which the attempt continues.
+	CheckRestored(task Task, state State, open []Split) (State, error)
 }
 
 // AppendingSink is a Sink that knows more than its other abilities tell about what becomes of a row that it has got before.

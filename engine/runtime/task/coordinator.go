@@ -136,6 +136,13 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	if err := pc.cfg.Revision.Begin(ctx, pc, pc.account, restored); err != nil {
 		return pc.located(inVertex(p.Source.Action, err), 0)
 	}
+	if files := p.Source.VersionedSource; files != nil && restored.State != nil {
+		checked, err := files.CheckRestored(p.Exposure(0).Task(pc.Task(p.Source.Action)), *restored.State, restored.Splits)
+		if err != nil {
+			return pc.located(inVertex(p.Source.Action, err), 0)
+		}
+		restored.State = &checked
+	}
 	var source plugin.Enumerator
 	if !restored.Done {
 		task := p.Exposure(0).Task(pc.Task(p.Source.Action))

@@ -28,7 +28,8 @@ type source struct {
 	// files, and the positions of earlier releases hold only for the listed version of an object.
 	varies bool
 
-	notesPlaces bool // see plugin.Job
+	notesPlaces   bool // see plugin.Job
+	storesListing bool // see restored.go
 }
 
 var tableList = tables.Syntax{
@@ -43,7 +44,7 @@ func (c Connector) newSource(spec *option.Spec) func(context.Context, plugin.Job
 		if err != nil {
 			return nil, err
 		}
-		s := &source{connector: c, notesPlaces: job.NotesPlaces}
+		s := &source{connector: c, notesPlaces: job.NotesPlaces, storesListing: job.Has(release.FileDigests)}
 		for _, entry := range list.Entries {
 			blocks, err := c.perSheet(ctx, job, spec, entry.Own)
 			if err != nil {
@@ -139,6 +140,12 @@ type discoveryCursor struct {
 	Entries bool `json:"entries,omitempty"`
 }
 
+// discoveryState is the state of an enumerator.
+type discoveryState struct {
+	discoveryCursor
+	Listed []byte `json:"listed,omitempty"` // see source.listed
+}
+
 const stateVersion = 1
 
 func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
@@ -146,7 +153,7 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 	if err != nil {
 		return nil, err
 	}
-	e := &enumerator{source: s, task: task, found: files, claims: claims}
+	e := &enumerator{source: s, task: task, found: files, claims: claims, listed: s.listed()}
 	if state != nil {
 		if state.Version != stateVersion {
 			return nil, fmt.Errorf("the saved state of %s has version %d, but this program reads only version %d; restore with the version that saved it", s.connector.Name, state.Version, stateVersion)
@@ -178,6 +185,7 @@ type enumerator struct {
 	found  []listResult              // files to read, by table
 	claims map[int]map[string]string // see selectFiles
 	at     discoveryCursor
+	listed []byte
 }
 
 func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
@@ -318,7 +326,7 @@ func (e *enumerator) split(t *table, f Info, r plugin.Range, of int) plugin.Spli
 }
 
 func (e *enumerator) Snapshot() (plugin.State, error) {
-	data, err := json.Marshal(e.at)
+	data, err := json.Marshal(discoveryState{e.at, e.listed})
 	return plugin.State{Version: stateVersion, Data: data}, err
 }
 
