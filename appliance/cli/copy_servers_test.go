@@ -52,3 +52,28 @@ func TestCopyToFileServersAndBack(t *testing.T) {
 		})
 	}
 }
+
+func TestP17ABucketProvesByItsFilesThatItIsTheSameTarget(t *testing.T) {
+	e := parts.Env(t, "s3", "S3_ENDPOINT", "S3_ACCESS_KEY", "S3_SECRET_KEY", "S3_BUCKET")
+	d := newSecondDay(t, "")
+	run := func(endpoint string, id int) string {
+		d.sink = fmt.Sprintf(`S3File { bucket = "s3a://%s", fs.s3a.endpoint = %q, access_key = %q, secret_key = %q
+			path = "/respelled%d", file_format_type = json }`, e["S3_BUCKET"], endpoint, e["S3_ACCESS_KEY"], e["S3_SECRET_KEY"], os.Getpid())
+		d.loadFiles("", "")
+		d.file(fmt.Sprintf("in/%d.csv", id), fmt.Sprintf("%d,1\n", id))
+		return d.output(0, "run", "j.conf")
+	}
+	other := strings.Replace(e["S3_ENDPOINT"], "127.0.0.1", "localhost", 1)
+	for id, endpoint := range []string{e["S3_ENDPOINT"], other, other, e["S3_ENDPOINT"]} {
+		if output := run(endpoint, id); !strings.Contains(output, "1 row written to 1 table, no known differences") {
+			t.Errorf("run %d does not continue silently:\n%s", id, output)
+		}
+	}
+
+	d.file("empty.conf", fmt.Sprintf("env {}\nsource { FakeSource { schema { fields { id = int } } } }\nsink { %s }",
+		strings.Replace(d.sink, "json }", "json, data_save_mode = DROP_DATA }", 1)))
+	d.output(0, "run", "empty.conf")
+	if output := run(other, 9); !strings.Contains(output, "out_of_sync") {
+		t.Errorf("a bucket without the job's files is taken for the same:\n%s", output)
+	}
+}

@@ -56,6 +56,8 @@ type Appending struct {
 	Count func(ctx context.Context, task Task, limit int64) (int64, error)
 	// CountsFiles indicates that Count returns the number of files.
 	CountsFiles bool
+	// HasFileOf reports whether the target has a file that a job has written. It may be nil.
+	HasFileOf func(ctx context.Context, jobID string) (bool, error)
 }
 
 // Surveyor is a JoinedSink that tells what a run would meet in its target, and keeps a record there of feeds, cutovers and loads. It

@@ -48,6 +48,8 @@ type Target struct {
 	Conclusive bool // see plugin.Feeds
 	Connected  bool // a named connection has its address
 	Records    []feed.Record
+	// HasFileOf reports whether it is known to have a file that a run has written. It may be nil.
+	HasFileOf func(jobID string) (bool, error)
 }
 
 // Serial is the serial of the feed of a route.
@@ -208,6 +210,9 @@ func (d *decider) withRecords(table change.Table, old track) (track, error) {
 	t := old.clone()
 	for i, is := range table.Routes {
 		target := d.Evidence.Target(table.Name, i)
+		if err := t.followFiles(table, is, target); err != nil {
+			return old, err
+		}
 		was := t.find(is)
 		if was == nil {
 			was = t.findByRecord(table, target.Records)
@@ -234,6 +239,29 @@ func (d *decider) withRecords(table change.Table, old track) (track, error) {
 		}
 	}
 	return t, nil
+}
+
+// followFiles gives a route the present address of its folder, if that has the files of the last delivery.
+func (t track) followFiles(table change.Table, is change.Route, target Target) error {
+	if target.HasFileOf == nil {
+		return nil
+	}
+	current := t.find(is)
+	for i := range t.Routes {
+		was := &t.Routes[i]
+		isWritten := slices.ContainsFunc(table.Routes, func(other change.Route) bool { return other.TargetLocation == was.TargetLocation })
+		if was.Last == "" || was.TargetName != is.TargetName || isWritten || (current != nil && current != was) {
+			continue
+		}
+		isSame, err := target.HasFileOf(was.Last)
+		if isSame {
+			was.respell(change.Target, is)
+		}
+		if isSame || err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // findByRecord returns the route whose feed has one of some records, unless the table still writes its target.
@@ -346,6 +374,9 @@ func (l *List) settleRecords(ctx context.Context, tracks map[string]track, hasRe
 	for name, t := range tracks {
 		for i, is := range l.decisions[name].table.Routes {
 			r := t.find(is)
+			if r != nil && hasRead(name) && l.evidence.Target(name, i).HasFileOf != nil {
+				r.Last = l.JobID
+			}
 			if r == nil || r.Feed == "" {
 				continue
 			}

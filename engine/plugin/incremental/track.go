@@ -56,6 +56,8 @@ type route struct {
 	// drop both.
 	Feed   string `json:"feed,omitempty"`
 	Serial int64  `json:"serial,omitempty"`
+	// Last is the ID of the last run that has delivered rows to a target without records. Releases before 0.6.0 drop it.
+	Last string `json:"last,omitempty"`
 
 	repeats bool // the target has rows beyond the cursor, which this run appends again
 }

@@ -2,7 +2,10 @@ package revision
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/feed"
@@ -17,6 +20,8 @@ type evidence struct {
 	pipeline *plan.Pipeline
 	task     plugin.Task
 	variable bool // see incremental.Source
+	// hasFileOf is incremental.Target.HasFileOf.
+	hasFileOf func(sink plugin.AppendingSink, jobID string) (bool, error)
 
 	owner       string            // see feed.Record
 	definitions map[string]string // by table
@@ -34,9 +39,22 @@ func (r *Revision) readEvidence(ctx context.Context, owner string) (incremental.
 		pipeline:    r.cfg.Pipeline,
 		task:        r.coordinator.Task(""),
 		variable:    r.cfg.Plan.HasVariableSource(),
+		hasFileOf:   func(sink plugin.AppendingSink, jobID string) (bool, error) { return hasFileOf(ctx, sink, jobID) },
 		owner:       owner,
 		definitions: r.cfg.Pipeline.Definitions(),
 	}, nil
+}
+
+// hasFileOf fails only if a later attempt may get an answer.
+func hasFileOf(ctx context.Context, sink plugin.AppendingSink, jobID string) (has bool, _ error) {
+	found, err := sink.Appending(ctx)
+	if err == nil && found.HasFileOf != nil {
+		has, err = found.HasFileOf(ctx, jobID)
+	}
+	if retry.IsPermanent(err) || errors.Is(err, errors.ErrUnsupported) || errors.Is(err, fs.ErrPermission) {
+		return false, nil
+	}
+	return has, err
 }
 
 func (e *evidence) Source(table string) incremental.Source {
@@ -53,12 +71,15 @@ func (e *evidence) Source(table string) incremental.Source {
 }
 
 func (e *evidence) Target(table string, route int) incremental.Target {
-	sink := e.pipeline.Sinks[e.pipeline.Targets(table)[route].Sink]
+	at := e.pipeline.Targets(table)[route]
+	sink := e.pipeline.Sinks[at.Sink]
 	target := incremental.Target{Connected: sink.Connection != ""}
 	if r := e.found.Route(table, route); r != nil {
 		target.Keeps = true
 		target.Conclusive = r.Target.Conclusive
 		target.Records = r.Found
+	} else if appending := sink.Tables[at.Table].AppendingSink; appending != nil {
+		target.HasFileOf = func(jobID string) (bool, error) { return e.hasFileOf(appending, jobID) }
 	}
 	return target
 }

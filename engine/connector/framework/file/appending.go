@@ -39,6 +39,7 @@ func (s *sink) Appending(ctx context.Context) (plugin.Appending, error) {
 	if strings.Contains(s.dir, "${") {
 		return out, errors.ErrUnsupported
 	}
+	out.HasFileOf = s.hasFileOf
 	entries, err := s.sys.ReadDir(ctx, s.dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return out, nil
@@ -51,4 +52,14 @@ func (s *sink) Appending(ctx context.Context) (plugin.Appending, error) {
 		out.Count = func(context.Context, plugin.Task, int64) (int64, error) { return int64(len(entries)), nil }
 	}
 	return out, err
+}
+
+// hasFileOf is plugin.Appending.HasFileOf. It finds only names with a transaction.
+func (s *sink) hasFileOf(ctx context.Context, jobID string) (found bool, _ error) {
+	err := s.walk(ctx, s.dir, func(e Info) bool {
+		name := path.Base(e.Path)
+		found = found || (!e.Dir && !hidden(name) && strings.Contains(name, "T_"+jobID+"_"))
+		return !found && !strings.HasPrefix(name, ".") && s.isPartition(relative(s.dir, e.Path))
+	})
+	return found, err
 }
