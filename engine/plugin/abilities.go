@@ -205,6 +205,8 @@ type ResolvedSink struct {
 	ZoneKeeper     ZoneKeeper
 	ConvertingSink ConvertingSink
 	RepairableSink RepairableSink
+
+	EmptyColumnFinder EmptyColumnFinder
 }
 
 // ResolveSink finds the abilities of a Sink.
@@ -248,6 +250,7 @@ func ResolveSink(s Sink) ResolvedSink {
 	out.ZoneKeeper, _ = s.(ZoneKeeper)
 	out.ConvertingSink, _ = s.(ConvertingSink)
 	out.RepairableSink, _ = s.(RepairableSink)
+	out.EmptyColumnFinder, _ = s.(EmptyColumnFinder)
 	return out
 }
 

@@ -25,8 +25,16 @@ type Targets interface {
 	// Masked reports whether a Masker hides columns of a table. A column that is added to such a table may be as private as those, so
 	// it must wait for approval even if other schema changes are applied at once.
 	Masked(table string) bool
+	// EmptyColumns returns the columns of a table that an EmptyColumnFinder among its targets has found. It may read whole targets.
+	EmptyColumns(ctx context.Context, table string) []string
 	// Replaces reports whether the rows of any table take the place of what a target holds, see DataReplacer.
 	Replaces(ctx context.Context) bool
+}
+
+// EmptyColumnFinder is a Sink that can tell which columns the earlier runs have not filled.
+type EmptyColumnFinder interface {
+	// EmptyColumns returns the columns of the input that are null in all rows of the target, if that has rows.
+	EmptyColumns(ctx context.Context) ([]string, error)
 }
 
 // WithTargets returns the task for an enumerator or a reader whose rows reach targets.
@@ -55,3 +63,5 @@ func (noTargets) Renames(string) bool           { return false }
 func (noTargets) Omitted(string) []string       { return nil }
 func (noTargets) Masked(string) bool            { return false }
 func (noTargets) Replaces(context.Context) bool { return false }
+
+func (noTargets) EmptyColumns(context.Context, string) []string { return nil }

@@ -28,6 +28,7 @@ type enumerator struct {
 	exporting *sql.Conn // holds the snapshot of prefer_snapshot; may be nil
 
 	windows map[*table]*window // of incremental tables
+	views   []string           // see viewsForFingerprints
 
 	small    map[*table]int64 // estimated rows, see findSmall
 	examined int              // findSmall has seen the tables before this one
@@ -58,6 +59,9 @@ func (s *Source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 		}
 	}
 	var err error
+	if e.views, err = s.viewsForFingerprints(ctx, task); err != nil {
+		return nil, err
+	}
 	if e.db, e.conn, err = connection.Await(ctx, s.dialect, s.config); err != nil {
 		return nil, err
 	}

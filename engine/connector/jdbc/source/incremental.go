@@ -119,9 +119,13 @@ func (e *enumerator) newWindow(t *table, known func(string) (string, bool)) *win
 	// A target that upserts gets a row again whenever it has changed.
 	byKey := !w.upserts && t.hasStableKey()
 	w.columns = []record.Column{t.schema.Columns[t.column.index]}
+	isVolatile := func(string) bool { return false }
+	if w.isKeyless() {
+		isVolatile = volatileColumns(append([]string{t.from}, e.views...), s.dialect.Traits().Flavor)
+	}
 	for _, c := range t.without(e.task.Pushdown[name].Omitted).schema.Columns {
 		isKey := slices.ContainsFunc(t.key, func(k orderColumn) bool { return k.name == c.Name })
-		if c.Name != t.column.name && (isKey || !byKey) {
+		if c.Name != t.column.name && (isKey || !byKey) && !isVolatile(c.Name) {
 			w.columns = append(w.columns, c)
 		}
 	}

@@ -48,6 +48,12 @@ func (e *enumerator) findCursors(ctx context.Context, log *slog.Logger) (all []*
 		if err := a.checkNotations(ctx); err != nil {
 			return nil, err
 		}
+		if err := a.checkZones(ctx); err != nil {
+			return nil, err
+		}
+		if err := a.checkReuse(ctx); err != nil {
+			return nil, err
+		}
 		if err := a.findNewest(ctx); err != nil {
 			return nil, err
 		}
@@ -62,6 +68,12 @@ func (e *enumerator) findCursors(ctx context.Context, log *slog.Logger) (all []*
 			return nil, err
 		}
 		if err := a.noteNotations(ctx); err != nil {
+			return nil, err
+		}
+		if err := a.noteZones(ctx); err != nil {
+			return nil, err
+		}
+		if err := a.noteSample(ctx); err != nil {
 			return nil, err
 		}
 		room -= a.next.Rows.len()
@@ -185,7 +197,7 @@ func (a *advance) applyClock(ctx context.Context, now time.Time) (err error) {
 	return err
 }
 
-// findRecent sets settling.recentFrom if more than trailingRows may be in the future of their zone, but no more than limit.
+// findRecent sets settling.recentFrom if more than trailingRows may be in the future of their zone. It is at most limit rows behind.
 func (a *advance) findRecent(ctx context.Context, limit int) error {
 	f := &a.facts
 	past := f.scale.past(f.seen)
@@ -197,10 +209,19 @@ func (a *advance) findRecent(ctx context.Context, limit int) error {
 		from = f.low
 	}
 	tooMany, err := a.exceeds(ctx, bounds{From: from}, limit)
-	if err == nil && !tooMany {
+	if err != nil || !tooMany {
 		f.recentFrom = from
+		return err
 	}
-	return err
+	values, _, err := a.newest(ctx, from, f.notation.valueAt(f.scale.horizon(f.seen)), int64(limit))
+	if err != nil || len(values) == 0 {
+		return err
+	}
+	least := values[len(values)-1] // more rows may have it
+	if above := slices.IndexFunc(values, func(v *storedValue) bool { return same(v, least) }); above > trailingRows {
+		f.recentFrom = values[above-1]
+	}
+	return nil
 }
 
 // repairCursor lowers a stored cursor that may be in the future, because it has not been settled.
@@ -235,7 +256,7 @@ func (a *advance) repairCursor(ctx context.Context, now, horizon time.Time) erro
 // rewind lets the run read from an earlier value, or the whole table if that is nil.
 func (a *advance) rewind(from *storedValue) {
 	a.next = cursor{Columns: a.next.Columns, Step: step{Rewound: true, From: from}}
-	a.startAt(cursor{Value: from}, false)
+	a.startAt(cursor{Value: from, Nulls: a.stored.Nulls}, false)
 }
 
 // chooseCursor completes the next cursor. It may remember up to limit rows.

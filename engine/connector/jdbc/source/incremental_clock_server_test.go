@@ -125,3 +125,73 @@ func TestRestartedIDsAreReportedAndDeletedOnesAreNot(t *testing.T) {
 		job.expect(t, db, "4", "have restarted below the cursor")
 	})
 }
+
+func TestIDsThatRestartAndPassTheCursorAreReported(t *testing.T) {
+	t.Parallel()
+	eachDatabase(t, func(t *testing.T, part string, newDatabase func() string) {
+		serial, restart := "int AUTO_INCREMENT PRIMARY KEY", "TRUNCATE t"
+		switch part {
+		case "sqlite":
+			serial, restart = "INTEGER PRIMARY KEY", "DELETE FROM t"
+		case "postgres":
+			serial, restart = "serial PRIMARY KEY", "TRUNCATE t RESTART IDENTITY"
+		}
+		db := newDatabase()
+		jdbctest.Exec(t, db, "CREATE TABLE t (v "+serial+", n int)", "INSERT INTO t (n) VALUES (0), (0), (0)")
+		job := &earlier{}
+		job.expect(t, db, "1 2 3", "")
+		jdbctest.Exec(t, db, "UPDATE t SET n = 1 WHERE v < 3")
+		job.expect(t, db, "", "")
+		jdbctest.Exec(t, db, restart, "INSERT INTO t (n) VALUES (2), (2), (2), (2)")
+		job.expect(t, db, "4", "or the IDs have restarted")
+	})
+}
+
+func TestRowsBelowACursorOfLocalTimesAreFound(t *testing.T) {
+	t.Parallel()
+	eachDatabase(t, func(t *testing.T, part string, newDatabase func() string) {
+		db, local := newDatabase(), "datetime(6)"
+		if part == "postgres" {
+			local = "timestamp"
+		}
+		row := func(id int, after time.Duration) string {
+			return fmt.Sprintf("(%d, '%s')", id, time.Now().UTC().Add(after).Format(time.DateTime))
+		}
+		rows := []string{row(1, -5*time.Hour)}
+		for i := range 2 * trailingRows {
+			rows = append(rows, row(1000+i, 8*time.Hour+time.Duration(i)*time.Minute))
+		}
+		jdbctest.Exec(t, db, "CREATE TABLE t (id int PRIMARY KEY, v "+local+")", "INSERT INTO t VALUES "+strings.Join(rows, ", "))
+		const options = "table_path = t, incremental_column = v, incremental_overlap = 60"
+		job := &earlier{overwrites: true}
+		job.run(t, db, options, false)
+		job.finish()
+		if got := job.run(t, db, options, false); strings.Contains(got, "1000") {
+			t.Errorf("an idle run reads %s", got)
+		}
+		job.finish()
+		jdbctest.Exec(t, db, "INSERT INTO t VALUES "+row(0, 0))
+		if got := job.run(t, db, options, false); !strings.HasPrefix(got, "0 1000 ") {
+			t.Errorf("the run reads %.20s", got)
+		}
+	})
+}
+
+func TestAViewWithAClockGetsItsTiesAndReportsReplacedOnes(t *testing.T) {
+	t.Parallel()
+	eachDatabase(t, func(t *testing.T, part string, newDatabase func() string) {
+		db, clock := newDatabase(), "CURRENT_TIMESTAMP(6)"
+		if part == "sqlite" {
+			clock = "julianday('now')"
+		}
+		jdbctest.Exec(t, db, "CREATE TABLE stored_rows (id int, v int)", "INSERT INTO stored_rows VALUES (1, 1), (2, 1)",
+			"CREATE VIEW timed AS SELECT id, v, "+clock+" AS seen FROM stored_rows", "CREATE VIEW t AS SELECT id, v, seen AS loaded FROM timed")
+		job := &earlier{}
+		job.expect(t, db, "1 2", "")
+		job.expect(t, db, "", "")
+		jdbctest.Exec(t, db, "INSERT INTO stored_rows VALUES (3, 1)")
+		job.expect(t, db, "3", "")
+		jdbctest.Exec(t, db, "DELETE FROM stored_rows", "INSERT INTO stored_rows VALUES (4, 1), (5, 1), (6, 1)")
+		job.expect(t, db, "", "were changed or replaced")
+	})
+}

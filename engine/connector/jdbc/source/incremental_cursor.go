@@ -37,6 +37,10 @@ type cursor struct {
 	Nulls int64 `json:"nulls,omitempty"`
 	// Misordered has the rows below Value that are not older.
 	Misordered misordered `json:"misordered,omitzero"`
+	// Zones has the numbers of the rows below Value that may be in the future.
+	Zones zoneCounts `json:"zones,omitzero"`
+	// Sample shows whether IDs were reused.
+	Sample sample `json:"sample,omitzero"`
 	// Step concerns only the run that has claimed this cursor.
 	Step step `json:"step,omitzero"`
 

@@ -18,6 +18,7 @@ const (
 	restarted      gap = "restarted"
 	missedTies     gap = "ties"
 	mixedNotations gap = "notations"
+	hiddenByZone   gap = "zone"
 )
 
 var startOver = advice.Define("empty the targets that only append, and %s, so that the next run copies everything",
@@ -28,6 +29,10 @@ var ifRestarted = advice.Define("if the values have restarted, %s", advice.Text(
 var tellRowsApart = advice.Define("use a target that upserts, or a column with fewer equal values and a key; then %s", advice.Text(startOver))
 
 var unifyNotations = advice.Define("store all times of the column in one notation, or use a target that upserts; then %s", advice.Text(startOver))
+
+var useInstants = advice.Define("use a column of instants, or a target that upserts; then %s", advice.Text(startOver))
+
+var preventReuse = advice.Define("compare the tables with seikan verify; declare the key with AUTOINCREMENT, or use a target that upserts")
 
 // gaps has the difference of each gap.
 var gaps = map[gap]report.Difference{
@@ -46,6 +51,10 @@ var gaps = map[gap]report.Difference{
 	mixedNotations: {
 		Cause:  "rows were written with a time in another notation, which SQLite sorts below the cursor, so they are not read",
 		Remedy: unifyNotations,
+	},
+	hiddenByZone: {
+		Cause:  "recent rows have appeared below the cursor, which may have followed times in the future of their zone, so they are not read",
+		Remedy: useInstants,
 	},
 }
 
@@ -69,13 +78,7 @@ func (a *advance) reportGaps() {
 		a.report(gaps[g])
 	}
 	for _, name := range a.next.Unfilled {
-		a.task.Report(report.Difference{
-			Code:   report.ValuesNulled,
-			Table:  a.table.schema.Table(),
-			Column: name,
-			Cause:  "the rows of earlier runs lack the values of new columns, because copying them again would duplicate them",
-			Remedy: startOver,
-		})
+		a.reportUnfilled(name, "")
 	}
 	isUnguarded := a.facts.activity.Hidden != "" && a.facts.scale != ids && !a.facts.overlaps
 	if !isUnguarded || a.upserts || a.greatest == nil {
@@ -87,6 +90,17 @@ func (a *advance) reportGaps() {
 		Remedy: "use a target that replaces rows by a key, or read from the primary server " +
 			"with the role pg_read_all_stats (PostgreSQL) or the privilege PROCESS (MySQL, MariaDB)",
 		Example: a.facts.activity.Hidden,
+	})
+}
+
+func (a *advance) reportUnfilled(column string, strict report.Strictness) {
+	a.task.Report(report.Difference{
+		Code:   report.ValuesNulled,
+		Table:  a.table.schema.Table(),
+		Column: column,
+		Cause:  "the rows of earlier runs lack the values of new columns, because copying them again would duplicate them",
+		Remedy: startOver,
+		Strict: strict,
 	})
 }
 
@@ -140,10 +154,15 @@ func (a *advance) checkColumns(ctx context.Context) error {
 	}
 	a.next.Columns = t.schema.Names()
 	omitted := a.task.Targets().Omitted(t.schema.Table())
+	var empty []string // an earlier release has not stored the columns
+	if a.stored.isBare && !a.first {
+		empty = a.task.Targets().EmptyColumns(ctx, t.schema.Table())
+	}
 	for _, name := range a.next.Columns {
 		isNew := a.stored.Columns != nil && !slices.Contains(a.stored.Columns, name) && !a.first
 		isUnfilled := slices.Contains(a.stored.Unfilled, name)
-		if (!isNew && !isUnfilled) || slices.Contains(omitted, name) {
+		isEmpty := slices.Contains(empty, name)
+		if (!isNew && !isUnfilled && !isEmpty) || slices.Contains(omitted, name) {
 			continue
 		}
 		if !isUnfilled {
@@ -160,6 +179,10 @@ func (a *advance) checkColumns(ctx context.Context) error {
 			report.LogStep(a.log, "the table is read in full, because it has a new column", "table", t.schema.Table(), "column", name)
 			a.rewind(nil)
 			return nil
+		}
+		if isEmpty { // the values may also be updates, which the job misses by design
+			a.reportUnfilled(name, report.PassesStrict)
+			continue
 		}
 		a.next.Unfilled = append(a.next.Unfilled, name)
 	}
@@ -185,7 +208,8 @@ func (a *advance) checkRestart(ctx context.Context) error {
 	if reachesTop {
 		return nil
 	}
-	generated, err := a.generated(ctx)
+	sequence, err := a.sequence(ctx)
+	generated := sequence.last
 	if err != nil || (generated != nil && compareValues(generated, top) >= 0) {
 		return err
 	}
@@ -274,14 +298,19 @@ func (a *advance) checkChangedRows(ctx context.Context, zone bounds) error {
 		a.addGap(missedTies)
 		return nil
 	}
-	if mayBeVolatile := !changes.kept && !changes.shrunk; mayBeVolatile { // a column such as now() changes all rows
-		if isStored, err := a.isStored(ctx); err != nil || !isStored {
-			return err
-		}
-	}
-	a.report(report.Difference{
+	d := report.Difference{
 		Cause:  "delivered rows without a key were changed or replaced, so the other rows that now have their value of the incremental column are not read",
 		Remedy: tellRowsApart,
-	})
+	}
+	if mayBeVolatile := !changes.kept && !changes.shrunk; mayBeVolatile { // a stored function may change all rows
+		isStored, err := a.isStored(ctx)
+		if err != nil {
+			return err
+		}
+		if !isStored {
+			d.Strict = report.PassesStrict
+		}
+	}
+	a.report(d)
 	return nil
 }

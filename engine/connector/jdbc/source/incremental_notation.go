@@ -70,12 +70,11 @@ func (a *advance) checkNotations(ctx context.Context) (err error) {
 	case !hasNewNumbers && !now.Texts.hasGrownFrom(before.Texts):
 	case a.upserts:
 		report.LogStep(a.log, "rows are read again, because the incremental column has times in several notations", "table", a.table.schema.Table())
-		from, nulls := a.earliestText(a.low), a.stored.Nulls
+		from := a.earliestText(a.low)
 		if hasNewNumbers {
 			from = nil
 		}
 		a.rewind(from)
-		a.stored.Nulls = nulls
 	case !a.stored.isBare: // such a cursor does not tell which of these rows were delivered
 		a.addGap(mixedNotations)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -126,25 +127,37 @@ func (p prober) isStored(ctx context.Context) (bool, error) {
 	return pages > 0, err
 }
 
-// generated returns the last value that the column's sequence has generated, or nil if that is unknown.
-func (p prober) generated(ctx context.Context) (*storedValue, error) {
-	native := p.source.dialect.Abilities().Native
+// sequence is what generates the values of an incremental column.
+type sequence struct {
+	exists bool
+	last   *storedValue // nil if it is unknown
+	reuses bool         // it continues after the greatest value that the table has now
+}
+
+func (p prober) sequence(ctx context.Context) (out sequence, _ error) {
+	d := p.source.dialect
+	native := d.Abilities().Native
 	if native == nil || p.table.info == nil {
-		return nil, nil
+		return out, nil
 	}
 	defined, err := native.Define(ctx, p.conn, []record.TablePath{p.table.path}, false)
 	if err != nil {
-		if p.source.dialect.Classify(err) == dialect.Permanent { // the user may read only the rows
-			return nil, nil
+		if d.Classify(err) == dialect.Permanent { // the user may read only the rows
+			return out, nil
 		}
-		return nil, err
+		return out, err
 	}
 	for _, c := range defined.Tables[0].Clauses {
-		if c.Column == p.table.column.name && c.Last != nil {
-			return &storedValue{*c.Last}, nil
+		if c.Column != p.table.column.name || c.Kind != dialect.AutoIncrement {
+			continue
+		}
+		out.exists = true
+		out.reuses = d.Traits().Flavor == sqltext.SQLite && defined.Tables[0].KeyOption == ""
+		if c.Last != nil {
+			out.last = &storedValue{*c.Last}
 		}
 	}
-	return nil, nil
+	return out, nil
 }
 
 // fingerprints passes those of the rows within bounds to add. It reads at most limit rows, unless that is 0.

@@ -188,6 +188,12 @@ func (h *hasher) hash(rows arrow.RecordBatch, row int, columns []int) uint64 {
 	return xxhash.Sum64(h.text)
 }
 
+// hashOfID returns the fingerprint.Value of an integer.
+func hashOfID(id int64) uint64 {
+	text := binary.BigEndian.AppendUint64([]byte{1}, uint64(id))
+	return xxhash.Sum64(binary.BigEndian.AppendUint32(text, uint32(len(text))))
+}
+
 func appendValue(to []byte, column arrow.Array, row int) []byte {
 	if column.IsNull(row) {
 		return to

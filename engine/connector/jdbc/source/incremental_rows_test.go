@@ -3,6 +3,7 @@ package source
 import (
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -150,7 +151,12 @@ func TestAChangedRowWithoutAKeyIsNotAppendedAgain(t *testing.T) {
 
 func TestRowsThatReplaceAllDeliveredTiesAreReported(t *testing.T) {
 	t.Parallel()
-	for source, rows := range map[string]string{"table_path = t": "(3, 1), (4, 1)", `query = "SELECT * FROM t"`: "(3, 1)"} {
+	for source, rows := range map[string]string{
+		"table_path = t":                "(3, 1), (4, 1)",
+		`query = "SELECT * FROM t"`:     "(3, 1)",
+		`query = "SELECT id, v FROM t"`: "(3, 1), (4, 1)",
+		`query = "SELECT id, v, random() FROM t WHERE v < unixepoch()"`: "(3, 1), (4, 1)",
+	} {
 		db := jdbctest.SQLiteFile(t, "CREATE TABLE t (id INT, v INT)", "INSERT INTO t VALUES (1, 1), (2, 1)")
 		job := &earlier{}
 		job.expectWith(t, db, source+", incremental_column = v", "1 2", "")
@@ -256,4 +262,76 @@ func TestManyRowsInTheNearFutureHideNoOther(t *testing.T) {
 	keyed.expect(t, db, "0 300", "") // the newest row may still change
 	appended.expect(t, db, "0", "")
 	appended.expect(t, db, "", "")
+}
+
+func TestManyRecentRowsLetNoFutureRowHideAnother(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		past, future      int
+		appended, warning string
+	}{
+		{past: maxRecentRows, appended: "0"},
+		{past: maxRecentRows, future: 3 * trailingRows, appended: "0"},
+		{future: maxRecentRows + trailingRows, warning: "in the future of their zone"},
+	} {
+		t.Run(fmt.Sprint(c.past, " and ", c.future), func(t *testing.T) {
+			t.Parallel()
+			values := fmt.Sprintf("i, datetime('now', CASE WHEN i > %d THEN '+5 hours' ELSE '-4 hours' END, i || ' seconds')", c.past)
+			db := jdbctest.SQLiteFile(t, jdbctest.Series("t", "id INTEGER PRIMARY KEY, v TIMESTAMP", c.past+c.future+1, values)...)
+			const options = "table_path = t, incremental_column = v"
+			keyed, appended := &earlier{overwrites: true}, &earlier{}
+			for _, job := range []*earlier{keyed, appended} {
+				job.run(t, db, options, false)
+				job.finish()
+			}
+			jdbctest.Exec(t, db, "INSERT INTO t VALUES (0, datetime('now'))", "DELETE FROM t WHERE id = 5")
+			if got := keyed.run(t, db, options, false); !strings.HasPrefix(got, "0 ") || keyed.log.Len() > 0 {
+				t.Errorf("the run upserts %.20q and warns %q", got, keyed.log.String())
+			}
+			appended.expect(t, db, c.appended, c.warning)
+		})
+	}
+}
+
+func TestReusedIDsOfSQLiteArriveOrAreReported(t *testing.T) {
+	t.Parallel()
+	const rows = "INSERT INTO t (n) VALUES (1), (2), (3), (4), (5)"
+	const reuse = "DELETE FROM t WHERE v > 3; INSERT INTO t (n) VALUES (6), (7), (8)"
+	for _, c := range []struct{ key, change, upserted, appended, warning string }{
+		{"", reuse, "3 4 5 6", "6", "has reused their IDs"},
+		{"", "UPDATE t SET n = 0 WHERE v < 5", "", "", ""},
+		{"", "ALTER TABLE t ADD COLUMN note TEXT; DELETE FROM t WHERE v = 1", "", "", ""},
+		{"AUTOINCREMENT", reuse, "6 7 8", "6 7 8", ""},
+		{"AUTOINCREMENT", "UPDATE t SET n = 0 WHERE v > 1", "", "", ""},
+	} {
+		db := jdbctest.SQLiteFile(t, "CREATE TABLE t (v INTEGER PRIMARY KEY "+c.key+", n INT)", rows)
+		keyed, appended := &earlier{overwrites: true}, &earlier{}
+		keyed.expect(t, db, "1 2 3 4 5", "")
+		appended.expect(t, db, "1 2 3 4 5", "")
+		jdbctest.Exec(t, db, strings.Split(c.change, ";")...)
+		keyed.expect(t, db, c.upserted, "")
+		appended.expect(t, db, c.appended, c.warning)
+		keyed.expect(t, db, "", "")
+		appended.expect(t, db, "", "")
+	}
+}
+
+func TestAColumnThatAnEarlierReleaseHasNotFilledIsFilledOrReported(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ column, upserted, warning string }{
+		{"note TEXT DEFAULT 'open'", "1 2 3", "column=note"},
+		{"note TEXT", "3", ""},
+	} {
+		db := jdbctest.SQLiteFile(t, "CREATE TABLE t (v INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1), (2)")
+		keyed, appended := &earlier{overwrites: true, mixed: true}, &earlier{mixed: true}
+		for _, job := range []*earlier{keyed, appended} {
+			job.expect(t, db, "1 2", "")
+			job.mixed = false
+			job.empty = []string{"note"}
+		}
+		jdbctest.Exec(t, db, "ALTER TABLE t ADD COLUMN "+c.column, "INSERT INTO t VALUES (3, 'new')")
+		keyed.expect(t, db, c.upserted, "")
+		appended.expect(t, db, "3", c.warning)
+		keyed.expect(t, db, "", "")
+	}
 }

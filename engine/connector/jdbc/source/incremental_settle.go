@@ -20,7 +20,7 @@ const (
 	defaultOverlap = 10 * time.Minute
 	// trailingRows is how far a cursor stays behind if the zone of its times is unknown, or the transactions of its IDs are hidden.
 	trailingRows = 100
-	// maxRecentRows is how far it stays behind instead if that reaches a time which is past in every zone. Each run reads those rows.
+	// maxRecentRows is how far it stays behind instead, until it reaches a time which is past in every zone. Each run reads those rows.
 	maxRecentRows = 10_000
 
 	// The offsets of time zones are multiples of zoneStep within these limits.
@@ -80,7 +80,7 @@ type settling struct {
 	undated  []string // those of activity that were open at the time seen
 	// overlaps indicates that the job has said how late rows may be.
 	overlaps bool
-	// recentFrom is a local time that is past in every zone, or low. It is nil unless the cursor can remember all rows from there on.
+	// recentFrom is a local time of at least low from which on the cursor can remember all rows, or nil. If possible, it is past in every zone.
 	recentFrom *storedValue
 }
 

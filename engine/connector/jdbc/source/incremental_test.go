@@ -25,7 +25,15 @@ type earlier struct {
 	notes       runNotes        // of the last run
 	mixed       bool            // the cluster has a node of 0.5.0
 	meanwhile   func()          // runs between the planning and the reading; may be nil
+	empty       []string        // the columns that are null in all rows of the target
 }
+
+type withEmptyColumns struct {
+	plugin.Targets
+	columns []string
+}
+
+func (w withEmptyColumns) EmptyColumns(context.Context, string) []string { return w.columns }
 
 type runNotes map[notekey.Key]string
 
@@ -74,6 +82,7 @@ func (e *earlier) run(t *testing.T, db, options string, halfway bool) string {
 	s := mustSource(t, db, options)
 	s.(*Source).settles = !e.mixed
 	task := plugintest.Task(t, 1)
+	task = task.WithTargets(withEmptyColumns{task.Targets(), e.empty})
 	e.log.Reset()
 	task.History = e
 	e.differences = new(report.Set)
