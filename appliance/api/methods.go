@@ -66,6 +66,7 @@ var (
 	MethodJobDefinitions    = NewMethod[CompareRequest, []report.Difference]("job.definitions")
 	MethodJobMove           = NewMethod[MoveRequest, master.Moved]("job.move")
 	MethodJobForget         = NewMethod[ForgetRequest, bool]("job.forget")
+	MethodJobInterrupted    = NewMethod[ForgetRequest, string]("job.interrupted")
 	MethodCheckpointShow    = NewMethod[CheckpointRequest, CheckpointDetails]("checkpoint.show")
 	MethodCheckpointVerify  = NewMethod[CheckpointRequest, string]("checkpoint.verify")
 	MethodCheckpointDelete  = NewMethod[CheckpointRequest, Empty]("checkpoint.delete")

@@ -227,7 +227,7 @@ func (d secondDay) follow(refusal string, flags ...string) {
 	d.output(0, append(strings.Fields(command[1]), flags...)...)
 }
 
-func TestP16ASubmittedJobRecoversOrNamesTheRunToResume(t *testing.T) {
+func TestP16ASubmittedJobRecovers(t *testing.T) {
 	eachTarget(t, func(d secondDay, upserts bool) {
 		d.startNode()
 		submit := []string{"job", "submit", "j.conf", "--wait"}
@@ -235,13 +235,27 @@ func TestP16ASubmittedJobRecoversOrNamesTheRunToResume(t *testing.T) {
 		d.write(briskly, "x")
 		d.output(1, submit...)
 		d.execute("in.db", "UPDATE a SET total = 1, changed = 301 WHERE id = 290")
-		if !upserts {
-			d.output(1, submit...) // a refused run must not hold up later ones
-			d.follow(d.output(1, submit...), "--wait")
+		d.execute("in.db", "INSERT INTO a VALUES (0, 1, 302)")
+		if out := d.output(0, submit...); strings.Contains(out, "resuming job") == upserts {
+			d.t.Errorf("the submit says:\n%s", out)
 		}
-		d.output(0, submit...)
-		d.expect("out.db", countsOfA, "300 300")
+		d.expect("out.db", countsOfA, "301 301")
 	})
+}
+
+func TestP16ASubmitThatDoesNotWaitNamesTheRunToResume(t *testing.T) {
+	d := newSecondDay(t, "")
+	node := d.startNode()
+	d.execute("in.db", "UPDATE a SET total = -1 WHERE id = 90")
+	d.write(briskly, "x")
+	d.output(1, "job", "submit", "j.conf", "--wait")
+	d.execute("in.db", "UPDATE a SET total = 1 WHERE id = 90")
+	d.write("", "x")
+	_ = d.command("job", "submit", "j.conf").Run() // it may return before the refusal
+	d.ended(node, 2)
+	d.says(0, "Resume it first", "job", "show", "j")
+	d.output(0, "job", "submit", "j.conf", "--wait") // a refused run must not hold up later ones
+	d.expect("out.db", countsOfA, "300 300")
 }
 
 func TestP16TheRemediesAfterACanceledExportWork(t *testing.T) {

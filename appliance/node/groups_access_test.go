@@ -83,8 +83,8 @@ var reservedREST = map[string][]attempt{
 // reservedMethods has a request for each method with the rule groupMembers or serviceChecks.
 var reservedMethods = map[string]string{
 	"job.submit": usesLedger, "job.restore": `{"id":"$ID","restore":true}`, "job.wish": `{"id":"$ID"}`,
-	"job.start": `{"job":"books","key":"k"}`,
-	"job.logs":  `{"id":"$ID"}`, "job.resync": `{"id":"$ID"}`, "job.schema.decide": `{"id":"$ID"}`, "job.cutover.request": `{"id":"$ID"}`,
+	"job.start": `{"job":"books","key":"k"}`, "job.interrupted": `{"name":"books"}`,
+	"job.logs": `{"id":"$ID"}`, "job.resync": `{"id":"$ID"}`, "job.schema.decide": `{"id":"$ID"}`, "job.cutover.request": `{"id":"$ID"}`,
 	"job.compare": `{"id":"$ID"}`, "job.definitions": `{"id":"$ID"}`, "job.forget": `{"name":"books"}`,
 	"rejected": `{"job_id":"$ID","action":"list"}`, "checkpoint.show": `{"key":{"JobID":"$ID"}}`,
 	"checkpoint.verify": `{"key":{"JobID":"$ID"}}`, "checkpoint.delete": `{"key":{"JobID":"$ID"}}`,

@@ -13,6 +13,7 @@ import (
 	"seikan/engine/manage/alert"
 	"seikan/engine/manage/connection"
 	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/submit"
 	"seikan/engine/plugin/incremental"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/rejected"
@@ -85,6 +86,9 @@ func (s *Server) jobMethods() []method {
 		serveMembers(api.MethodJobMove, ofMovedJob, s.hosts.move),
 		serveMembers(api.MethodJobForget, ofForgottenJob, func(ctx context.Context, q api.ForgetRequest) (bool, error) {
 			return incremental.Forget(ctx, s.jobs, s.Blobs, q.Name, q.File)
+		}),
+		serveMembers(api.MethodJobInterrupted, ofForgottenJob, func(ctx context.Context, q api.ForgetRequest) (string, error) {
+			return submit.RunToComplete(ctx, s.jobs, s.Blobs, submit.Identity{Name: q.Name, File: q.File})
 		}),
 		serveMembers(api.MethodCheckpointShow, ofCheckpoint, s.showCheckpoint),
 		serveMembers(api.MethodCheckpointVerify, ofCheckpoint, s.verifyCheckpoint),

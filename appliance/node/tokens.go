@@ -30,7 +30,7 @@ var tokenMethods = map[auth.Role][]named{
 		api.MethodJobSubmit, api.MethodJobRestore, api.MethodJobStart, api.MethodSetDesired, api.MethodJobSchemaDecide,
 		api.MethodJobCutoverRequest, api.MethodJobResync, api.MethodJobLogs, api.MethodRejected, api.MethodJobForget, api.MethodSavedSave,
 		api.MethodSavedAct, api.MethodSavedActLabel, api.MethodSavedActMany, api.MethodSavedBackfill, api.MethodSavedDelete,
-		api.MethodSavedHoldings, api.MethodSavedRemove, api.MethodCleanupDismiss,
+		api.MethodSavedHoldings, api.MethodSavedRemove, api.MethodCleanupDismiss, api.MethodJobInterrupted,
 	},
 	auth.Admin: {
 		api.MethodJobMove, api.MethodClusterStatus, api.MethodNodes, api.MethodNodeDrain, api.MethodNodeTags, api.MethodClusterTransfer,

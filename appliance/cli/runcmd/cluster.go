@@ -33,13 +33,59 @@ type ClusterRun struct {
 	Keep  bool // the job keeps running when the client is stopped
 	// StartsUnknown starts a job from the beginning if the job to restore is unknown.
 	StartsUnknown bool
+
+	file *job.File // from CheckedFile; nil: the file that the job had
 }
 
 // RunOnCluster submits a job, waits for its end and returns the exit code. Without an async wait
 // the job is as it was last seen.
 func RunOnCluster(ctx context.Context, t *terminal.Terminal, r ClusterRun) (*api.Client, state.Job, int) {
 	log := r.Log(t)
-	c, cfg, j, err := r.Submitted(ctx, t, log)
+	c, cfg, err := r.dial(ctx, t, log)
+	if err != nil {
+		return c, state.Job{}, r.failed(t, log, err)
+	}
+	if resumed, ok := r.completion(ctx, c); ok {
+		if !r.Quiet {
+			fmt.Fprintf(t.Err, "resuming job %s, which was interrupted; a new run follows\n", resumed.Restore)
+		}
+		if _, j, code := resumed.run(ctx, t, log, c, cfg); code != exit.OK || j.Status != state.Finished {
+			return c, j, code
+		}
+	}
+	return r.run(ctx, t, log, c, cfg)
+}
+
+// completion returns the restore of an interrupted run that must precede a new run, if the client waits and the restore repeats no row.
+// If the cluster cannot tell, the new run reports what stands in its way.
+func (r ClusterRun) completion(ctx context.Context, c *api.Client) (_ ClusterRun, ok bool) {
+	if r.Async || r.Restore != "" || r.file == nil {
+		return r, false
+	}
+	j, err := submit.FromFile(r.ToSubmit(), r.file)
+	if err != nil || j.Env.Streaming || j.Identity() == (submit.Identity{}) {
+		return r, false
+	}
+	same := j.Identity()
+	err = api.MethodJobInterrupted.Call(ctx, c, api.ForgetRequest{Name: same.Name, File: same.File}, &r.Restore)
+	if err != nil || r.Restore == "" {
+		return r, false
+	}
+	if len(r.Variables) > 0 { // a resumed run keeps its own, which only its stored file has
+		r.file = nil
+		return r, true
+	}
+	run, err := connect.FindJob(ctx, connect.ClusterJobs{Client: c}, r.Restore)
+	if err != nil {
+		return r, false
+	}
+	fits, err := submit.Fits(run, r.file)
+	return r, err == nil && fits
+}
+
+// run is RunOnCluster for one run, after dial.
+func (r ClusterRun) run(ctx context.Context, t *terminal.Terminal, log *slog.Logger, c *api.Client, cfg *config.Config) (*api.Client, state.Job, int) {
+	j, err := r.send(ctx, t, log, c)
 	if err != nil {
 		return c, j, r.failed(t, log, err)
 	}
@@ -72,16 +118,27 @@ func RunOnCluster(ctx context.Context, t *terminal.Terminal, r ClusterRun) (*api
 
 // Submitted checks a job and gives it to the cluster. An error that has been printed is an exit.Error.
 func (r *ClusterRun) Submitted(ctx context.Context, t *terminal.Terminal, log *slog.Logger) (c *api.Client, cfg *config.Config, j state.Job, err error) {
-	r.Cluster = true
-	var file *job.File // nil: the file that the job had
-	if r.File != "" {
-		if file, err = r.CheckedFile(ctx, t, log); err != nil {
-			return nil, nil, j, err
-		}
-	}
-	if c, cfg, err = connect.Dial(ctx, t, r.Place, log); err != nil {
+	if c, cfg, err = r.dial(ctx, t, log); err != nil {
 		return nil, nil, j, err
 	}
+	j, err = r.send(ctx, t, log, c)
+	return c, cfg, j, err
+}
+
+// dial checks the job file, and connects to the cluster.
+func (r *ClusterRun) dial(ctx context.Context, t *terminal.Terminal, log *slog.Logger) (_ *api.Client, _ *config.Config, err error) {
+	r.Cluster = true
+	if r.File != "" {
+		if r.file, err = r.CheckedFile(ctx, t, log); err != nil {
+			return nil, nil, err
+		}
+	}
+	return connect.Dial(ctx, t, r.Place, log)
+}
+
+// send is Submitted after dial.
+func (r *ClusterRun) send(ctx context.Context, t *terminal.Terminal, log *slog.Logger, c *api.Client) (j state.Job, err error) {
+	file := r.file
 	if r.Restore != "" {
 		var missing exit.Error
 		told, err := reviewRestore(ctx, connect.ClusterJobs{Client: c}, r.Request, file)
@@ -91,7 +148,7 @@ func (r *ClusterRun) Submitted(ctx context.Context, t *terminal.Terminal, log *s
 		switch {
 		case errors.As(err, &missing) && missing.Code == exit.NotFound && r.StartsUnknown: // as SeaTunnel does
 		case err != nil:
-			return c, cfg, j, err
+			return j, err
 		}
 	}
 	j, err = sendJob(ctx, c, r.Request, file)
@@ -104,9 +161,9 @@ func (r *ClusterRun) Submitted(ctx context.Context, t *terminal.Terminal, log *s
 	}
 	if errors.Is(err, submit.ErrInvalid) {
 		configError(t, log, r.Request, err, file)
-		return c, cfg, j, exit.Error{Code: exit.Config}
+		return j, exit.Error{Code: exit.Config}
 	}
-	return c, cfg, j, r.explainRefusal(t, err)
+	return j, r.explainRefusal(t, err)
 }
 
 // CheckedFile reads and checks the job file. Its error has been printed.

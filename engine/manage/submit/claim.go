@@ -19,6 +19,16 @@ func OpenClaim(ctx context.Context, jobs *state.Jobs, blobs storage.Store, same 
 	return run, claim, err
 }
 
+// RunToComplete returns the ID of the interrupted run that must be resumed before a new run of a job can start, or "". It is also ""
+// if that could repeat rows.
+func RunToComplete(ctx context.Context, jobs *state.Jobs, blobs storage.Store, same Identity) (string, error) {
+	run, claim, err := OpenClaim(ctx, jobs, blobs, same, nil)
+	if err != nil || feed.Decide(feed.Facts{Claim: claim}) != feed.Complete {
+		return "", err
+	}
+	return run.ID, nil
+}
+
 // Fits reports whether a run can be resumed with a file, which is nil if it is the same as before. The run must have its text.
 func Fits(run state.Job, file *job.File) (bool, error) {
 	if file == nil {
