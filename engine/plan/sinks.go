@@ -115,6 +115,7 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 		j.Unordered, j.HasCascades = traits.Unordered, traits.HasCascades
 		j.History = histories.reach(inputs, t.Table(), len(tables) == 1)
 		j.Source, j.Origin = source, origin
+		j.IsOnlySink = len(b.file.Sink) == 1
 		j.Derivation = derivations.reaching(inputs, t.Table(), len(tables) == 1)
 		if len(sn.Tables) > 0 {
 			j.Previous = sn.Tables[len(sn.Tables)-1].Sink

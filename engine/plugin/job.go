@@ -118,6 +118,8 @@ type Job struct {
 	Origin Source
 	// Derivation is, for a sink, what transforms have made of the table of the source. It is nil if they merge tables.
 	Derivation *Derivation
+	// IsOnlySink indicates that no other sink gets the rows of the source.
+	IsOnlySink bool
 	// Key is, for a sink, the key of the rows of its table.
 	Key Key
 	// Captured indicates that the source of a sink is a ChangeSource.

@@ -30,6 +30,7 @@ type block struct {
 	fenceable     bool // the job is a stream with records in its targets
 	recordsLoads  bool // see recordsLoad
 	emptiesLinked bool // see mayEmptyFirst
+	maySkip       bool // see skip; the source of an older node would still read the table
 
 	respeller  respeller // the plugin.Job.Source if it is one, or nil
 	startsOver bool      // see dropOutgrown
@@ -71,6 +72,7 @@ func (s *sink) join(job plugin.Job, migrator schema.Migrator) {
 			startsOver:    startsOver(job),
 			fenceable:     job.Streaming && job.Captured && job.Has(release.Feeds),
 			recordsLoads:  !job.Streaming && job.Has(release.TargetRecords),
+			maySkip:       job.IsOnlySink && job.Has(release.SettledCursors),
 			emptiesLinked: job.Streaming && !job.KeepsTypes && job.Has(release.SurveyedTargets),
 		}
 		s.block.source, _ = job.Source.(*source.Source)

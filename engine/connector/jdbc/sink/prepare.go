@@ -356,9 +356,9 @@ func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.Ta
 		return err
 	}
 	if p.ledger == nil || s.stages() || (fenced && s.repeatsHarmlessly()) {
-		return s.applySaveModes(ctx, p.conn, info, p.hasRows)
+		return s.applySaveModes(ctx, p.conn, p.task, info, p.hasRows)
 	}
 	p.usedLedger = true
 	name := s.Input.Table() + p.task.Revision // a changed job may give the table another target
-	return p.ledger.ApplySaveModesOnce(ctx, p.conn, name, func() error { return s.applySaveModes(ctx, p.conn, info, p.hasRows) })
+	return p.ledger.ApplySaveModesOnce(ctx, p.conn, name, func() error { return s.applySaveModes(ctx, p.conn, p.task, info, p.hasRows) })
 }

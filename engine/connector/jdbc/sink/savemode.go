@@ -8,13 +8,16 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/cause"
+	"seikan/engine/foundation/notekey"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
 )
 
 // applySaveModes carries out the plan for a table. info is nil if the table does not exist. probed may have the answer of hasRows,
 // by input table.
-func (s *sink) applySaveModes(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, probed map[string]bool) error {
+func (s *sink) applySaveModes(ctx context.Context, conn *sql.Conn, task plugin.Task, info *dialect.TableInfo, probed map[string]bool) error {
 	if s.own != nil { // the job names no table, so only custom_sql applies
 		return s.execute(ctx, conn, s.customSQL)
 	}
@@ -47,7 +50,7 @@ func (s *sink) applySaveModes(ctx context.Context, conn *sql.Conn, info *dialect
 		return s.requireEmpty(ctx, conn)
 	case savemode.RequireKey:
 		if keepsTable { // saves a query for each table of a first copy
-			return s.requireKey(ctx, conn, probed)
+			return s.requireKey(ctx, conn, task, probed)
 		}
 	}
 	return nil
@@ -100,8 +103,8 @@ func (s *sink) requireEmpty(ctx context.Context, conn *sql.Conn) error {
 }
 
 // requireKey fails if the table has rows that new ones could not replace. If an unfinished copy has created the table,
-// requireKey deletes those rows instead.
-func (s *sink) requireKey(ctx context.Context, conn *sql.Conn, probed map[string]bool) (err error) {
+// requireKey deletes those rows instead. A table that an incremental job has picked up is skipped, so that the others continue.
+func (s *sink) requireKey(ctx context.Context, conn *sql.Conn, task plugin.Task, probed map[string]bool) (err error) {
 	found, known := probed[s.Input.Table()]
 	if !known || (found && !s.Overwrites()) { // the rows may have gone with those of another table
 		found, err = s.hasRows(ctx, conn)
@@ -116,7 +119,24 @@ func (s *sink) requireKey(ctx context.Context, conn *sql.Conn, probed map[string
 	if emptied, err := s.emptyIfIncomplete(ctx, conn); emptied || err != nil {
 		return err
 	}
+	if from := s.block.defining; s.block.maySkip && from != nil && from.PicksUp(s.Input.Table()) {
+		return s.skip(ctx, task)
+	}
 	return retry.Permanent(rowsWithoutKey(s.Path.String()))
+}
+
+// skip has the source leave the table out.
+func (s *sink) skip(ctx context.Context, task plugin.Task) error {
+	task.Report(report.Difference{
+		Code:   report.InputSkipped,
+		Table:  s.Input.Table(),
+		Cause:  "the table has neither a key nor a cursor, and its target has rows, so it is not copied again",
+		Remedy: "add a primary key in both the source and the target, empty the target before each run, or leave the table out with exclude_tables",
+	})
+	if s.dry {
+		return nil
+	}
+	return task.Notes.Set(ctx, notekey.SkippedTable(task.Pipeline, s.Input.Table()), "true")
 }
 
 // rowsWithoutKey is the error of requireKey. A job is first offered the remedy that deletes nothing and also works with cursors.

@@ -58,6 +58,9 @@ func (s *Source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 			return nil, errSnapshotGone
 		}
 	}
+	if err := e.skipTables(ctx); err != nil {
+		return nil, err
+	}
 	var err error
 	if e.views, err = s.viewsForFingerprints(ctx, task); err != nil {
 		return nil, err
