@@ -56,6 +56,7 @@ type Revision struct {
 	copyApproval *change.Approval // of a batch pipeline without a cursor; see approvedBefore
 	copyBefore   change.Version
 	fullCopy     fullCopy
+	older        olderPeriod
 
 	left    leftovers
 	staying atomic.Pointer[[]change.Deletion] // the newest result of left.staying
@@ -88,6 +89,9 @@ func (r *Revision) Begin(ctx context.Context, coordinator Coordinator, counted *
 	if r.cfg.Delivered != nil || r.cfg.Jobs == nil || r.cfg.Plan.Env.Streaming {
 		return nil
 	}
+	if err := r.beginOlderPeriod(ctx); err != nil {
+		return err
+	}
 	return r.reportRepeatedPeriod(ctx)
 }
 
@@ -95,6 +99,7 @@ func (r *Revision) Begin(ctx context.Context, coordinator Coordinator, counted *
 // differences among those that fail a strict job.
 func (r *Revision) Finish(ctx context.Context) ([]report.Difference, error) {
 	if r.cfg.Delivered == nil {
+		r.finishOlderPeriod(ctx)
 		return r.finishFullCopy(ctx), nil
 	}
 	failpoint.Point("delivered.before")
