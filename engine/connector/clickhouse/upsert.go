@@ -27,7 +27,7 @@ func (s *server) Overwriting(ctx context.Context, _ *warehouse.Sink, t *warehous
 		}
 		if stored.varies(expression) {
 			placesRow := slices.Contains(t.Merged, name) || slices.Contains(t.Placing, name) // a row with another value replaces nothing
-			if isAssignedOnce(name, expression) && !placesRow {
+			if isAssignedOnce(expression) && !placesRow {
 				o.Differs[name] = "isNotNull(" + s.Quote(name) + ")"
 			}
 			continue
@@ -42,14 +42,13 @@ func (s *server) Overwriting(ctx context.Context, _ *warehouse.Sink, t *warehous
 var (
 	textLiteral     = lazyregexp.New(`'(?:[^'\\]|\\.)*'`)
 	varyingFunction = lazyregexp.New(`(?i)^(now|today|yesterday|utc_?timestamp|current|generate|rand|hostName|dictGet|joinGet)\w*\($`)
-	randomCall      = lazyregexp.New(`(?i)\b(generate|rand)\w*\(`)
-	creationName    = lazyregexp.New(`(?i)creat|first`)
+	momentaryCall   = lazyregexp.New(`(?i)\b(now|today|yesterday|utc_?timestamp|current|generate|rand|hostName)\w*\(`)
 )
 
-// isAssignedOnce reports whether a default that varies is meant to stay with its row: a generated ID, or the time of its creation. Only
-// the name tells that from the time of the last load, which is meant to change.
-func isAssignedOnce(column, expression string) bool {
-	return randomCall.MatchString(textLiteral.ReplaceAllString(expression, "")) || creationName.MatchString(column)
+// isAssignedOnce reports whether a default that varies depends on the insert itself, as a time or a generated ID does. The server
+// computes the others from the row.
+func isAssignedOnce(expression string) bool {
+	return momentaryCall.MatchString(textLiteral.ReplaceAllString(expression, ""))
 }
 
 // varies reports whether a query cannot repeat a default, because that depends on the time, on chance or on a column that the query

@@ -14,9 +14,9 @@ import (
 func TestAnUpsertErasesNoValuesUnasked(t *testing.T) {
 	s := newSite(t)
 	s.sql(`CREATE TABLE own (id Int64, name String, empty Nullable(Int32), zero Array(String), state String DEFAULT 'now(',
-		loaded DateTime DEFAULT now(), short String DEFAULT left(name, 1), upper String MATERIALIZED upper(name), raw String EPHEMERAL,
+		loaded DateTime MATERIALIZED now(), short String DEFAULT left(name, 1), upper String MATERIALIZED upper(name), raw String EPHEMERAL,
 		size UInt64 DEFAULT length(raw)) ENGINE = ReplacingMergeTree ORDER BY id`,
-		"INSERT INTO own (id, name, loaded, raw) VALUES (1, 'old', 0, 'abc')",
+		"INSERT INTO own (id, name, raw) VALUES (1, 'old', 'abc')",
 		"CREATE TABLE plain (id Int64, name String, note String) ENGINE = MergeTree ORDER BY id SETTINGS "+window,
 		"INSERT INTO plain VALUES (1, 'old', 'kept')")
 	one := contract.Numbered(1, 1)
@@ -32,11 +32,14 @@ func TestAnUpsertErasesNoValuesUnasked(t *testing.T) {
 	s.returns("SELECT count(), max(note) = '' FROM plain", "1 1")
 	s.Must(s.Writes(one, s.block("table = own, data_save_mode = DROP_DATA")))
 
-	const generated = " (id Int64, name String, uid UUID DEFAULT generateUUIDv4(), created_at DateTime DEFAULT now()) ENGINE = ReplacingMergeTree"
+	const generated = " (id Int64, name String, uid UUID DEFAULT generateUUIDv4(), joined DateTime DEFAULT now()) ENGINE = ReplacingMergeTree"
 	s.sql("CREATE TABLE generated"+generated+" ORDER BY id", "INSERT INTO generated (id) VALUES (1)",
-		"CREATE TABLE events"+generated+" ORDER BY (uid, created_at)", "INSERT INTO events (id) VALUES (1)")
-	s.Fails("would erase the columns uid, created_at, which", s.Writes(one, s.block("table = generated, primary_key = id, support_upsert = true")))
+		"CREATE TABLE events"+generated+" ORDER BY (uid, joined)", "INSERT INTO events (id) VALUES (1)")
+	s.Fails("would erase the columns uid, joined, which", s.Writes(one, s.block("table = generated, primary_key = id, support_upsert = true")))
 	s.Must(s.Writes(one, s.block("table = events")))
+	s.sql("CREATE TABLE versioned"+strings.Replace(generated, "uid UUID DEFAULT generateUUIDv4(), ", "", 1)+"(joined) ORDER BY id",
+		"INSERT INTO versioned (id) VALUES (1)")
+	s.Must(s.Writes(one, s.block("table = versioned, primary_key = id, support_upsert = true")))
 }
 
 // A part has the level 0 if the server has not merged it on insert.
