@@ -3,8 +3,10 @@
 package clickhouse
 
 import (
+	"fmt"
 	"testing"
 
+	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/seeds"
 )
 
@@ -59,6 +61,29 @@ func TestCopyKeepsTheDefinition(t *testing.T) {
 	same(rows, "hashes", "hashes2")
 	s.Must(s.Run("copy", url+"hashes", url+"strings"))
 	s.returns("SELECT hex(hash) FROM strings ORDER BY hash", `61 FD0000 \N`)
+}
+
+func TestCopyKeepsAndVerifiesBinaryStrings(t *testing.T) {
+	s := newSite(t)
+	url := "clickhouse://" + s.addr + "/parts/"
+	s.sql("CREATE TABLE t (id UInt8, raw String, hash FixedString(2), list Array(Nullable(FixedString(2))),"+
+		" pairs Map(FixedString(2), Array(FixedString(2))), pair Tuple(hash FixedString(2), at DateTime)) ENGINE = MergeTree ORDER BY id",
+		`INSERT INTO t VALUES (1, '\xff', '\xfe\0', ['\xfd\0', 'a', NULL], {'\xfc\0': ['\xfb\0']}, ('\xfa\0', 7)), (2, 'a', 'b', [], {}, ('c', 8))`)
+	s.Must(s.Run("copy", url+"t", url+"copied", "--strict"))
+	const rows = "SELECT hex(toString(tuple(*))) AS row FROM %s ORDER BY row"
+	s.returns(fmt.Sprintf(rows, "copied"), s.sql(fmt.Sprintf(rows, "t")))
+	s.Must(s.Run("verify", url+"t", url+"copied"))
+	s.sql(`ALTER TABLE copied UPDATE raw = '\xfe' WHERE id = 1 SETTINGS mutations_sync = 1`)
+	s.Fails("(?i)differ", s.Run("verify", url+"t", url+"copied"))
+}
+
+func TestAggregateStatesAreRefusedWithARemedy(t *testing.T) {
+	s := newSite(t)
+	s.sql("CREATE TABLE states (id Int64, name AggregateFunction(sum, UInt64)) ENGINE = AggregatingMergeTree ORDER BY id",
+		"INSERT INTO states SELECT 1, sumState(toUInt64(255))")
+	s.Fails("finalizeAggregation", s.Reads("", s.block("table_path = states"), ""))
+	s.Must(s.Reads("", s.block(`sql = "SELECT id, toInt64(finalizeAggregation(name)) AS name FROM states"`), `{"id":1,"name":255}`))
+	s.Fails("unsupported type AggregateFunction.*convert it on the server", s.Writes(contract.Numbered(1, 1), s.block("table = states")))
 }
 
 func TestCopyReportsWhatANewTableLacks(t *testing.T) {

@@ -33,6 +33,8 @@ type source struct {
 	client  *client
 	tables  []*sourceTable
 	readers int
+	// anyBytes indicates that the rows are for ClickHouse, see acceptBytes.
+	anyBytes bool
 }
 
 var (
@@ -68,7 +70,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if instants == "auto" && job.NativeTypes {
 		instants = "exact"
 	}
-	s := &source{client: c, readers: job.Parallelism}
+	s := &source{client: c, readers: job.Parallelism, anyBytes: job.TargetSystem == pluginName}
 	s.Rereads = true
 	s.Splits = s.splits
 	s.Read = s.read
@@ -170,9 +172,6 @@ func (c *client) plan(ctx context.Context, job plugin.Job, opts *option.Values, 
 	var expressions []string
 	for _, stored := range columns {
 		column := readable(stored, instants == "exact" || (instants == "scalar" && stored.Children == nil))
-		if job.TargetSystem == pluginName {
-			acceptBytes(&column, stored)
-		}
 		meaning := record.Meaning{Content: contentOf(stored)}
 		if job.NativeTypes {
 			meaning.Numeral = numeralOf(stored)
@@ -181,9 +180,8 @@ func (c *client) plan(ctx context.Context, job plugin.Job, opts *option.Values, 
 			meaning.LocalZone = stored.Zone
 		}
 		expression := cast(c.Quote(stored.Name), stored.Type)
-		if job.TargetSystem == pluginName && isFixedString(stored) {
-			column.Accepts = nil
-			expression = textOrBytes(c.Quote(stored.Name))
+		if job.TargetSystem == pluginName && hasFixedString(stored) {
+			expression = cast(withAllBytes(c.Quote(stored.Name), stored, 0), stored.Type)
 		}
 		usual := column.Type
 		if declared != nil && declared.Index(stored.Name) >= 0 {
@@ -202,6 +200,9 @@ func (c *client) plan(ctx context.Context, job plugin.Job, opts *option.Values, 
 			t.numerals = append(t.numerals, stored)
 		} else if stored.Type.Kind == record.Null || (job.NativeTypes && nestsNumerals(stored)) {
 			t.untyped = append(t.untyped, stored)
+		}
+		if job.TargetSystem == pluginName {
+			acceptBytes(&column, stored)
 		}
 		hasOwnValues := column.Type.Equal(usual) || (column.Type.Kind == record.Bytes && stored.Binary)
 		if hasOwnValues && stored.Type.Kind != record.Null {
@@ -273,25 +274,10 @@ func readable(stored fit.Column, exact bool) fit.Column {
 	}
 	c.Name = stored.Name
 	c.Declared = c.Type.String() + "; declare binary strings as bytes in schema"
+	if strings.Contains(stored.Declared, "AggregateFunction(") && stored.Type.Kind == record.Null {
+		c.Declared = c.Type.String() + "; convert the states of an AggregateFunction in sql, as finalizeAggregation does"
+	}
 	return c
-}
-
-func isFixedString(stored fit.Column) bool { return stored.Binary && stored.Accepts != nil }
-
-// textOrBytes returns the values of a FixedString: a text without the NULs that pad it, and anything else with all of its bytes.
-func textOrBytes(column string) string {
-	return fmt.Sprintf("if(isValidUTF8(%s), %s, substring(%[1]s, 1))", column, cast(column, record.Of(record.String)))
-}
-
-// acceptBytes lets the Strings in a readable column have any bytes, which another ClickHouse stores as they are. A nested FixedString
-// stays text, because it is read without its trailing NULs.
-func acceptBytes(c *fit.Column, stored fit.Column) {
-	if isString := stored.Binary && stored.Accepts == nil; isString {
-		c.Accepts = nil
-	}
-	for i, child := range stored.Children {
-		acceptBytes(&c.Children[i], child)
-	}
 }
 
 // contentOf returns what the texts of a stored column, or of its elements, are.

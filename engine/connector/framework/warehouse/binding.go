@@ -40,7 +40,8 @@ func (s *Sink) bind(t *Table) (*binding, error) {
 				"table %s has no writable column %s; add it or, if it is computed or reserved, rename or remove it with a transform",
 				advice.Plain(t.Path), advice.Column(in.Name))))
 		case stored.Type.Kind == record.Null:
-			return nil, retry.Permanent(advice.Errorf("column %s of table %s has the unsupported type %s",
+			return nil, retry.Permanent(advice.Errorf("column %s of table %s has the unsupported type %s; leave the column out "+
+				"with a transform, or write its values to a column of another type and convert it on the server",
 				advice.Column(stored.Name), advice.Plain(t.Path), advice.Plain(stored.Declared)))
 		}
 		c := stored.For(in.Type)
