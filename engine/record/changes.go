@@ -20,6 +20,9 @@ type RowNote struct {
 	Cascades []*Cascade
 	// Absent has the fields that the row's JSON document lacks. A transform may have given them a value since, which then counts.
 	Absent Absent
+	// Missing is Absent for a document that is complete, so that a target must not keep values in these fields. It has the names of
+	// the source.
+	Missing Absent
 }
 
 // Note returns the note of row i.

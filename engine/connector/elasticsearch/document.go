@@ -68,18 +68,19 @@ func (n normalizer) object(dst []byte, members map[string][]byte, raw []byte, co
 		return nil, err
 	}
 	dst = append(dst, '{')
-	for i, c := range columns {
-		if i > 0 {
-			dst = append(dst, ',')
-		}
+	for _, c := range columns {
 		if c.Name == scan.OtherFields {
 			delete(members, idField)
 			members[c.Name] = scan.NamesOf(members)
+		}
+		if members[c.Name] == nil {
+			continue
 		}
 		child, _ := f.find(c.Name)
 		if dst, err = n.value(append(textvalue.AppendJSONString(dst, c.Name), ':'), members[c.Name], c.Type, child, prefix+c.Name); err != nil {
 			return nil, err
 		}
+		dst = append(dst, ',')
 		delete(members, c.Name)
 	}
 	for name, value := range members {
@@ -88,12 +89,12 @@ func (n normalizer) object(dst []byte, members map[string][]byte, raw []byte, co
 				advice.Plain(prefix), advice.Value(name))
 		}
 	}
-	return append(dst, '}'), nil
+	return append(bytes.TrimSuffix(dst, []byte(",")), '}'), nil
 }
 
 func (n normalizer) value(dst, raw []byte, t record.Type, f field, path string) (_ []byte, err error) {
 	switch {
-	case raw == nil || raw[0] == 'n':
+	case raw[0] == 'n':
 		return append(dst, "null"...), nil
 	case t.Kind == record.String && slices.Contains(n.json, path):
 		text, escaped := unescape(raw)

@@ -97,6 +97,7 @@ func TestElasticsearch(t *testing.T) {
 			t.Run("foreign documents", s.foreignDocuments)
 			t.Run("options", s.options)
 			t.Run("other fields", s.otherFields)
+			t.Run("missing fields", s.missingFields)
 			t.Run("JSON values", s.jsonValues)
 			t.Run("derived key", s.derivedKey)
 			t.Run("binary key", s.binaryKey)
@@ -207,12 +208,23 @@ func (s server) existingIndexes(t *testing.T) {
 		return sh.Run("run", sh.Job("strict = true", contract.Changes(changes...), s.block("index = rolled, primary_keys = [id]")))
 	}
 	sh.Must(s.put("/rolled-000001", `{"aliases":{"rolled":{"is_write_index":true}}}`))
-	sh.Must(change("+I 1 a", "+I 2 b", "-D 2 b"))
+	sh.Must(change("+I 1 a", "+I 2 b", "-D 2 b", "+I 4 a", "+I 5 a"))
 	_, err := s.call("POST", "/rolled/_rollover", "")
 	sh.Must(err)
 	sh.Must(change("+I 3 c"))
-	sh.Fails("the alias has several indexes", change("-D 1 a"))
-	sh.Fails("an older index of the alias has a document with the same ID", change("+I 3 d", "+I 1 d"))
+	sh.Must(change("+I 3 d", "+I 1 d", "-U 4 a", "+U 4 e", "-D 5 a"))
+	sh.Must(s.holds("rolled-000001", `{"id":1,"name":"d"} {"id":4,"name":"e"}`))
+	sh.Must(s.holds("rolled-000002", `{"id":3,"name":"d"}`))
+
+	sh.Must(s.put("/rolled-000001/_settings", `{"index.blocks.write":true}`))
+	sh.Must(change("+I 3 f"))
+	sh.Fails("the alias has several indexes", change("-D 4 e"))
+	sh.Fails("an older index of the alias has a document with the same ID", change("+I 1 f"))
+	sh.Must(s.holds("rolled-000002", `{"id":1,"name":"f"} {"id":3,"name":"f"}`))
+
+	sh.Must(s.put("/rolled-000001/_settings", `{"index.blocks.write":false}`))
+	sh.Must(change("-D 1 f"))
+	sh.Must(s.holds("rolled", `{"id":3,"name":"f"} {"id":4,"name":"e"}`))
 }
 
 func (s server) instants(t *testing.T) {

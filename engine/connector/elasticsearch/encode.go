@@ -69,6 +69,7 @@ func (s *sink) bind(ctx context.Context, task plugin.Task, b *record.Batch) (bul
 		if s.id != nil {
 			dst = textvalue.AppendJSONString(append(dst, `,"_id":`...), string(id))
 			c.Key = keyOf(d.index, string(id))
+			c.Shard = addressOf(b.Kind(row))
 		}
 		c.Data = append(dst, "}}\n"...)
 		switch action {
@@ -108,7 +109,7 @@ func (s *sink) documentsOf(ctx context.Context, task plugin.Task, b *record.Batc
 		for i, c := range kept.Schema.Columns {
 			d.exact = append(d.exact, l.members[i].exactTest(c.Type))
 		}
-		if err := s.reportDoubles(ctx, task, b, d); err != nil {
+		if d.omitted, err = s.omittedFields(ctx, task, b, d); err != nil {
 			return nil, err
 		}
 		byIndex[string(name)] = d
@@ -122,6 +123,7 @@ type documents struct {
 	index     string
 	idOf      idFunc
 	columns   []arrow.Array
+	omitted   []record.Absent // by row, or nil; see omittedFields
 	exact     []fit.ValueTest // by column; nil if the field indexes all digits
 	merge     bool
 	exactOnly bool
@@ -153,11 +155,15 @@ func (d *documents) appendUpdate(c *bulk.Change, row int) error {
 // append adds a row to c.Data as a JSON object.
 func (d *documents) append(c *bulk.Change, row int) error {
 	d.objects = d.objects[:0]
+	absent := c.Absent
+	if d.omitted != nil && d.omitted[row] != nil {
+		absent = d.omitted[row]
+	}
 	dst := append(c.Data, '{')
 	for i, values := range d.columns {
 		own := d.members[i]
 		column := &d.table.Columns[i]
-		if own.name == nil || (values.IsNull(row) && c.Absent.Lacks(column.Name)) {
+		if own.name == nil || (values.IsNull(row) && absent.Lacks(column.Name)) {
 			continue
 		}
 		dst = append(dst, own.name...)
@@ -178,7 +184,7 @@ func (d *documents) append(c *bulk.Change, row int) error {
 				dst = append(slices.Insert(dst, start, '"'), '"')
 			}
 		}
-		if within := c.Absent[column.Name]; within != nil {
+		if within := absent[column.Name]; within != nil {
 			d.text = append(d.text[:0], dst[start:]...)
 			dst = appendWithoutAbsent(dst[:start], d.text, within)
 		}

@@ -128,19 +128,13 @@ func (o *origin) omissions(original blueprint, written definition) (found []repo
 				strings.Join(slices.Compact(c.lost[path]), ", ")),
 			Remedy: "create the target index with the settings and mappings of the source, and copy again"})
 	}
-	for _, path := range c.defaulted {
-		found = append(found, report.Difference{Code: report.ValuesChanged, Column: path,
-			Cause:  "a missing field is written as null, so a search for its null_value finds that document too",
-			Remedy: "if the target needs it, copy the index with the _reindex API of Elasticsearch"})
-	}
 	return found
 }
 
 // comparison collects the differences between two indexes.
 type comparison struct {
-	prepared  bool                // the sink has not made the mapping of the target
-	lost      map[string][]string // the parameters by the path of their field, and the settings under ""
-	defaulted []string            // the fields of the target with a null_value
+	prepared bool                // the sink has not made the mapping of the target
+	lost     map[string][]string // the parameters by the path of their field, and the settings under ""
 }
 
 // fields compares two fields. Changed values need not keep the type of their field.
@@ -163,9 +157,6 @@ func (c *comparison) fields(path string, original, kept object, unchanged bool) 
 		case !reflect.DeepEqual(value, kept[key]):
 			c.lost[path] = append(c.lost[path], key)
 		}
-	}
-	if original["null_value"] != nil && kept["null_value"] != nil {
-		c.defaulted = append(c.defaulted, path)
 	}
 }
 

@@ -24,6 +24,7 @@ type origin struct {
 	// fields has, by the name of a column of the sink, the field that it comes from. unchanged lists those that have its values.
 	fields    map[string]string
 	unchanged []string
+	renames   bool     // a column has another name than its field
 	complete  bool     // the sink has no other columns
 	merged    []*table // further tables with the same fields, whose rows the sink also gets
 }
@@ -97,6 +98,7 @@ func (s *source) origin(table string, derivation *plugin.Derivation, input *reco
 			continue
 		}
 		o.fields[column.Name] = name
+		o.renames = o.renames || column.Name != name
 		if column.Values == plugin.Copied {
 			o.unchanged = append(o.unchanged, column.Name)
 		}

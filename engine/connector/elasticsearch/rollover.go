@@ -1,87 +1,227 @@
 package elasticsearch
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
-// searchedIDs stays below the default of index.max_terms_count.
-const searchedIDs = 10_000
+// The server applies an action for an alias only to its write index. The sender therefore searches the other indexes, such as those before
+// a rollover. The encoder could not, because earlier changes of the same documents may still be on their way.
 
-// aliasState has the indexes of an alias that get no writes, such as those before a rollover.
-type aliasState struct {
-	name  string
-	older []string
-	asked time.Time
+// The values of bulk.Change.Shard.
+const (
+	unaddressed = iota // the change has no ID, or names the index that has its document
+	newByID            // an insert
+	oldByID            // an update or a delete
+)
+
+func addressOf(kind record.RowKind) int {
+	if kind == record.Insert {
+		return newByID
+	}
+	return oldByID
 }
 
-// askAliasEvery limits how often a sink looks for a rollover.
-const askAliasEvery = time.Minute
+const (
+	// searchedIDs stays below the default of index.max_terms_count.
+	searchedIDs = 10_000
+	// askAliasEvery limits how often a sender asks whether a name has become an alias that can roll over.
+	askAliasEvery = time.Minute
 
-// olderIndexes returns aliasState.older, which is empty for a plain index.
-func (s *sink) olderIndexes(ctx context.Context, name string) []string {
-	if known := s.alias.Load(); known != nil && known.name == name && time.Since(known.asked) < askAliasEvery {
-		return known.older
-	}
-	indexes, err := s.target.definitionsAt(ctx, indexPath(name)+"/_alias")
-	if err != nil && !retry.IsPermanent(err) { // the next batch asks again; a writer may also lack the privilege
-		return nil
-	}
-	found := &aliasState{name: name, asked: time.Now()}
-	for _, d := range indexes {
-		if d.Aliases[name] != nil && d.name != writeIndex(name, indexes).name {
-			found.older = append(found.older, d.name)
-		}
-	}
-	if found.older != nil {
-		s.target.refresh(ctx, name)
-	}
-	s.alias.Store(found)
-	return found.older
+	writeToOneIndex = `write to one index, or name the index by a column that never changes, as in index = "orders-${month}"`
+)
+
+// unreached has the differences for the changes that an older index has not got, by bulk.Change.Shard.
+var unreached = map[int]*report.Difference{
+	newByID: {Code: report.RowsExtra,
+		Cause:  "an older index of the alias has a document with the same ID, which stays beside the new one",
+		Remedy: writeToOneIndex},
+	oldByID: {Code: report.ChangesMissed,
+		Cause:  "the alias has several indexes, and updates and deletes reach only the documents in its write index",
+		Remedy: writeToOneIndex},
 }
 
-// reportDoubles reports the inserts of a batch that should replace a document in an older index of the alias. The server adds them to
-// the write index instead. target.misses covers updates and deletes.
-func (s *sink) reportDoubles(ctx context.Context, task plugin.Task, b *record.Batch, d *documents) error {
-	if s.id == nil || s.target.perRow {
+// sender sends each change to the indexes that have its document.
+type sender struct {
+	*client
+	plain map[string]bool // the names that cannot roll over
+	since time.Time       // when plain was emptied
+}
+
+// open is bulk.Sink.Open.
+func (c *client) open(context.Context, plugin.Task) (bulk.Sender, error) {
+	return &sender{client: c, plain: map[string]bool{}}, nil
+}
+
+func (*sender) Close() error { return nil }
+
+func (s *sender) Send(ctx context.Context, changes []bulk.Change) error {
+	if time.Since(s.since) > askAliasEvery {
+		clear(s.plain)
+		s.since = time.Now()
+	}
+	byName := map[string]map[string]*bulk.Change{}
+	for i := range changes {
+		name, id, _ := strings.Cut(changes[i].Key, "/")
+		if changes[i].Shard == unaddressed || s.plain[name] {
+			continue
+		}
+		if byName[name] == nil {
+			byName[name] = map[string]*bulk.Change{}
+		}
+		byName[name][id] = &changes[i]
+	}
+	done := map[*bulk.Change]bool{}
+	for name, byID := range byName {
+		if err := s.sendToOlder(ctx, name, byID, done); err != nil {
+			return err
+		}
+	}
+	if len(done) == 0 {
+		return s.bulk(ctx, changes)
+	}
+	var rest []*bulk.Change
+	for i := range changes {
+		if !done[&changes[i]] {
+			rest = append(rest, &changes[i])
+		}
+	}
+	return s.sendAs(ctx, rest, func(c *bulk.Change) []byte { return c.Data })
+}
+
+// sendAs sends other actions in place of those of some changes, and sets the errors of these.
+func (s *sender) sendAs(ctx context.Context, changes []*bulk.Change, actions func(*bulk.Change) []byte) error {
+	if len(changes) == 0 {
 		return nil
 	}
-	older := s.olderIndexes(ctx, d.index)
-	if older == nil {
-		return nil
+	sent := make([]bulk.Change, len(changes))
+	for i, c := range changes {
+		sent[i] = bulk.Change{Data: actions(c), Replies: c.Replies}
 	}
-	var ids []string
-	for row := range b.Rows() {
-		if id, _, err := d.idOf(row); err == nil && b.Kind(row) == record.Insert { // the encoder rejects a row without an ID
-			ids = append(ids, string(id))
-		}
+	if err := s.bulk(ctx, sent); err != nil {
+		return err
 	}
-	for some := range slices.Chunk(ids, searchedIDs) {
-		filters := []object{{"terms": object{idField: some}}, {"terms": object{"_index": older}}}
-		var found struct{ Count int64 }
-		err := s.policy(task).Do(ctx, func() error {
-			return s.target.call(ctx, "POST", indexPath(d.index)+"/_count", object{"query": object{"bool": object{"filter": filters}}}, &found)
-		})
-		if retry.IsPermanent(err) { // a writer may lack the privilege
-			return nil
-		}
-		if err != nil {
-			return fmt.Errorf("search the older indexes of the alias: %w", err)
-		}
-		if found.Count > 0 {
-			task.ReportFor(b.Schema.Table(), report.Difference{Code: report.RowsExtra, Count: found.Count, Example: d.index,
-				Cause:  "an older index of the alias has a document with the same ID, which stays beside the new one",
-				Remedy: writeToOneIndex})
+	for i, c := range changes {
+		if c.Err == nil {
+			c.Err = sent[i].Err
 		}
 	}
 	return nil
 }
 
-const writeToOneIndex = `write to one index, or name the index by a column that never changes, as in index = "orders-${month}"`
+// olderIndexes returns the indexes of an alias that get no writes.
+func (s *sender) olderIndexes(ctx context.Context, name string) (older []string, _ error) {
+	indexes, err := s.definitionsAt(ctx, indexPath(name)+"/_alias")
+	if err != nil && !retry.IsPermanent(err) { // a writer may lack the privilege
+		return nil, fmt.Errorf("list the indexes of %s: %w", name, err)
+	}
+	rolls := false // without is_write_index, a rollover takes the alias from the old index
+	for _, d := range indexes {
+		rolls = rolls || d.Aliases[name]["is_write_index"] != nil
+		if d.Aliases[name] != nil && d.name != writeIndex(name, indexes).name {
+			older = append(older, d.name)
+		}
+	}
+	s.plain[name] = older == nil && !rolls
+	return older, nil
+}
+
+// sendToOlder applies changes to the documents in the older indexes of an alias. It adds to done those that the write index must not get.
+func (s *sender) sendToOlder(ctx context.Context, alias string, byID map[string]*bulk.Change, done map[*bulk.Change]bool) error {
+	older, err := s.olderIndexes(ctx, alias)
+	if older == nil {
+		return err
+	}
+	for _, index := range older {
+		s.refresh(ctx, index)
+	}
+	found, err := s.locate(ctx, alias, slices.Collect(maps.Keys(byID)))
+	if retry.IsPermanent(err) { // a writer may lack the privilege
+		for _, c := range byID {
+			if c.Shard == oldByID {
+				c.Differs = unreached[oldByID]
+			}
+		}
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("search the older indexes of the alias: %w", err)
+	}
+	for _, index := range older {
+		var changes []*bulk.Change
+		places := map[*bulk.Change]hit{}
+		for _, h := range found[index] {
+			changes = append(changes, byID[h.ID])
+			places[byID[h.ID]] = h
+		}
+		delete(found, index)
+		err := s.sendAs(ctx, changes, func(c *bulk.Change) []byte { return readdressed(c.Data, alias, places[c]) })
+		if err != nil && !retry.IsPermanent(err) {
+			return err
+		}
+		for _, c := range changes {
+			if err != nil { // the index is read-only, or the user may write only through the alias
+				c.Differs = unreached[c.Shard]
+			} else if !isDelete(c) { // the search may miss a new document in the write index
+				done[c] = true
+			}
+		}
+	}
+	for _, hits := range found { // in the write index
+		for _, h := range hits {
+			c := byID[h.ID]
+			if done[c] {
+				c.Differs = unreached[newByID]
+				delete(done, c)
+			}
+		}
+	}
+	return nil
+}
+
+func isDelete(c *bulk.Change) bool { return bytes.HasPrefix(c.Data, []byte(`{"delete"`)) }
+
+// locate returns the documents with some IDs, by their indexes.
+func (s *sender) locate(ctx context.Context, alias string, ids []string) (map[string][]hit, error) {
+	found := map[string][]hit{}
+	for some := range slices.Chunk(ids, searchedIDs) {
+		search := object{"size": len(some), "_source": false, "query": object{"ids": object{"values": some}}}
+		err := s.scroll(ctx, retry.Policy{Attempts: 1}, alias, "1m", search, func(hits []hit) error {
+			for _, h := range hits {
+				found[h.Index] = append(found[h.Index], h)
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return found, nil
+}
+
+// readdressed returns the actions of a change to an alias as actions for a stored document. The lines of actions and documents alternate.
+func readdressed(actions []byte, alias string, to hit) []byte {
+	const key = `"_index":`
+	named := textvalue.AppendJSONString([]byte(key), alias)
+	place := textvalue.AppendJSONString([]byte(key), to.Index)
+	if to.Routing != "" {
+		place = textvalue.AppendJSONString(append(place, `,"routing":`...), to.Routing)
+	}
+	lines := bytes.SplitAfter(actions, []byte("\n"))
+	for i := 0; i < len(lines); i += 2 {
+		lines[i] = bytes.Replace(lines[i], named, place, 1)
+	}
+	return bytes.Join(lines, nil)
+}

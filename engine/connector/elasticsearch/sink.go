@@ -31,7 +31,6 @@ type sink struct {
 	ids       documentIDs
 	staging   atomic.Pointer[string]    // see begin
 	swapping  atomic.Pointer[passIndex] // see swapIndex
-	alias     atomic.Pointer[aliasState]
 	merge     atomic.Bool
 	// startMerging is nil unless the engine chooses between replacing and merging.
 	startMerging func()
@@ -80,7 +79,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	s.target.idColumns = s.keys
 	s.Preparer = savemode.NewStaged(job, table, opts, s.target)
 	s.Sink = bulk.Sink{Server: c.hosts[0].Host, Name: s.target.name, MaxRows: int(opts.Int("max_batch_size")),
-		Bind: s.bind, Open: bulk.SendFunc(c.bulk).Open}
+		Bind: s.bind, Open: c.open}
 	s.Begin = s.begin
 	s.target.aliased = func() bool { return s.MaySwap() && !s.Recreates() } // a streaming job cannot drop an alias
 	if opts.Given("max_retry_count") {

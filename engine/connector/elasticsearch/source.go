@@ -124,9 +124,9 @@ func (s *source) addTable(ctx context.Context, job plugin.Job, opts *option.Valu
 	if !t.declared {
 		values.Strictness = textvalue.Exact
 	}
-	reading, err := jsonformat.Documents(schema.Freeze(), values)
+	reading, err := jsonformat.PartialDocuments(job, schema.Freeze(), values)
 	s.tables[schema.Table()] = t
-	s.Readings = append(s.Readings, reading)
+	s.Readings = append(s.Readings, wholeDocuments{reading})
 	return err
 }
 

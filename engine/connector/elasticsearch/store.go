@@ -38,7 +38,6 @@ func (s *sink) facts(table *record.Schema, opts *option.Values) bulk.Facts {
 	f.Store = s.target
 	f.Alter = s.alter
 	f.Swap = s.swap
-	f.Misses = s.target.misses
 	return f
 }
 
@@ -56,22 +55,6 @@ func (t *target) Scan(ctx context.Context, each func([]bulk.Change) error) error
 
 // Set implements bulk.Store.
 func (t *target) Set(name string) bulk.Set { return set{t.client, name} }
-
-// misses reports an alias with several indexes, such as one that has rolled over. The server sends each change to the newest.
-func (t *target) misses(ctx context.Context) *report.Difference {
-	var indexes map[string]any
-	_ = t.call(ctx, "GET", indexPath(t.name)+"/_settings/index.uuid", nil, &indexes) // a writer may lack the privilege
-	if len(indexes) < 2 {
-		return nil
-	}
-	return &report.Difference{
-		Code:    report.ChangesMissed,
-		Origin:  report.Predicted,
-		Cause:   "the alias has several indexes, and updates and deletes reach only the documents in its write index",
-		Remedy:  writeToOneIndex,
-		Example: t.name,
-	}
-}
 
 // alter maps the new columns, if the sink has made the mapping. A field that is mapped already cannot get another type.
 func (s *sink) alter(ctx context.Context, task plugin.Task, change *record.SchemaChange) error {
