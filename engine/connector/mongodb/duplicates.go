@@ -9,13 +9,52 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
+	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
 
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 )
 
-// An update or a delete reaches one document, so the others with its key would stay as they are.
+// reachesAll reports whether a change must be sent for all documents with its key, because the collection may have several. A job that
+// has run with an earlier release keeps changing one, and so do those for which the server could refuse the other form: in a sharded
+// cluster, and with replacements that have an _id.
+func (s *sink) reachesAll(ctx context.Context, filled *target) (bool, error) {
+	mayHaveID := s.table.Index(document.ID) >= 0 || slices.ContainsFunc(s.table.Columns, document.Completes)
+	if s.keys == nil || slices.Contains(s.keys, document.ID) || (s.replace && mayHaveID) {
+		return false, nil
+	}
+	keyed := &target{server: filled.server, path: filled.path, index: s.keys}
+	if may, err := keyed.mayRepeatKeys(ctx); err != nil || !may {
+		return false, err
+	}
+	if old, err := s.job.Predates(ctx, release.KeptColumns); err != nil || old {
+		return false, err
+	}
+	sharded := false
+	err := filled.server.Do(ctx, func(c Client) (err error) {
+		sharded, err = isRouter(ctx, c)
+		return err
+	})
+	return !sharded, err
+}
+
+// isRouter reports whether the server belongs to a sharded cluster.
+func isRouter(ctx context.Context, c Client) (bool, error) {
+	var hello struct{ Msg string }
+	err := c.Database("admin").RunCommand(ctx, bson.M{"isMaster": 1}).Decode(&hello)
+	return hello.Msg == "isdbgrid", err
+}
+
+// appendReplacement appends the stage that replaces documents by doc, and keeps their _id. The server has no replaceMany.
+func appendReplacement(dst []byte, doc bsoncore.Document) []byte {
+	id := bsoncore.NewDocumentBuilder().AppendString(document.ID, "$_id").Build()
+	fields := bsoncore.NewDocumentBuilder().AppendDocument("$literal", doc).Build()
+	parts := bsoncore.NewArrayBuilder().AppendDocument(id).AppendDocument(fields).Build()
+	merged := bsoncore.NewDocumentBuilder().AppendArray("$mergeObjects", parts).Build()
+	return bsoncore.BuildDocument(dst, bsoncore.AppendDocumentElement(nil, mergeStage, merged))
+}
 
 // mayRepeatKeys reports whether the collection is written by a key that no known unique index enforces.
 func (t *target) mayRepeatKeys(ctx context.Context) (may bool, err error) {
@@ -57,7 +96,13 @@ func (t *target) repeatedKeys(ctx context.Context, c Client, accumulator bson.M)
 const searchDuplicatesWithin = 20 * time.Second
 
 // reportDuplicates reports a key that several documents have. A search that fails does not stop the job.
-func (t *target) reportDuplicates(ctx context.Context, task plugin.Task, table string) {
+func (t *target) reportDuplicates(ctx context.Context, task plugin.Task, table string, many bool) {
+	repeated := report.Difference{Code: report.RowsExtra, Table: table, Example: t.path.String(),
+		Cause:  "the collection has several documents with the same key, and an update or a delete reaches only one",
+		Remedy: "leave one document for each key, create a unique index on the key, and copy all rows again"}
+	if many {
+		repeated.Cause = "the collection has several documents with the same key, which all get its changes"
+	}
 	ctx, cancel := context.WithTimeout(ctx, searchDuplicatesWithin)
 	defer cancel()
 	err := t.server.Do(ctx, func(c Client) error {
@@ -67,13 +112,7 @@ func (t *target) reportDuplicates(ctx context.Context, task plugin.Task, table s
 		}
 		defer Release(cursor.Close)
 		if cursor.Next(ctx) {
-			task.Report(report.Difference{
-				Code:    report.RowsExtra,
-				Table:   table,
-				Cause:   "the collection has several documents with the same key, and an update or a delete reaches only one",
-				Remedy:  "leave one document for each key, create a unique index on the key, and copy all rows again",
-				Example: t.path.String(),
-			})
+			task.Report(repeated)
 		}
 		return cursor.Err()
 	})

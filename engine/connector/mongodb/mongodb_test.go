@@ -75,8 +75,8 @@ func TestWithAServer(t *testing.T) {
 		"replace": site.aFailedReplaceKeepsTheOldDocuments, "switch": site.aSwitchSurvivesKills, "first": site.deletingFirstIsAnnounced,
 		"cluster": site.aClusterSwitchesOnce, "encodings": site.collectionsKeepTheirEncoding, "ids": site.declaredIDsFindObjectIDs,
 		"micros": site.microsecondsAreTruncatedOutsideKeys, "narrow": site.narrowUsersKeepWriting, "cancel": site.cancelingEndsAWrite,
-		"absent": site.absentFieldsStayAbsent,
-		"mixed":  site.mixedFieldsHaveTheChosenForm, "existing": site.existingTablesNeedNoExtraColumn} {
+		"absent": site.absentFieldsStayAbsent, "repeated": site.changesReachEachDocumentWithTheirKey,
+		"mixed": site.mixedFieldsHaveTheChosenForm, "existing": site.existingTablesNeedNoExtraColumn} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test(site{contract.NewShell(t), t, pymongo.Open(t, env, name), env["MONGODB_URL"], name})
@@ -301,7 +301,28 @@ func (s site) aKeyDoesNotMatchWithinAnArray() {
 func (s site) identicalDocumentsAreReported() {
 	s.py.Run(`db.a.insert_one({"tag": ["x", "x"]}); db.create_collection("view", viewOn="a", pipeline=[{"$unwind": "$tag"}])`)
 	s.Must(s.Run("copy", s.url("/view"), s.url("/b")))
-	s.Says(`identical documents.*identical\.b`)
+	s.Says(`(?s)identical documents.*identical\.b.*match\.projection`)
+	s.Must(s.Run("copy", s.url("/view"), s.url("/c"), "--strict", "--set", "match.projection={_id: 0}"))
+	s.py.Run(`assert db.c.count_documents({"tag": "x"}) == 2`)
+}
+
+func (s site) changesReachEachDocumentWithTheirKey() {
+	s.py.Run(`for c in db.merged, db.replaced: c.insert_many({"_id": i, "id": i // 2, "name": "old", "own": 1} for i in range(2, 8))`)
+	changes := contract.Changes("-U 1 old", "+U 1 new", "-D 2 old", "+I 4 new")
+	s.Must(s.Run("run", s.Job("", changes, s.block("collection = merged, primary-key = [id]"))))
+	s.Must(s.Run("run", s.Job("", changes, s.block("collection = replaced, primary-key = [id], upsert-enable = true, write_mode = replace"))))
+	s.py.Run(`for c, own in (db.merged, 1), (db.replaced, None):
+    got = [(d["_id"], d["name"], d.get("own")) for d in c.find({"id": {"$lt": 4}})]
+    assert got == [(2, "new", own), (3, "new", own), (6, "old", 1), (7, "old", 1)], got
+    assert [d["name"] for d in c.find({"id": 4, "_id": {"$type": "objectId"}})] == ["new"]`)
+
+	deletes := s.Job("", contract.Changes("-D 1 old"), s.block("collection = old, primary-key = [id]"))
+	s.Use(testbed.At(s.t, "79a65160"))
+	s.Must(s.Run("run", deletes, "--name", "old"))
+	s.Use(testbed.Failpoints(s.t))
+	s.py.Run(`db.old.insert_many([{"id": 1}, {"id": 1}])`)
+	s.Must(s.Run("run", deletes, "--name", "old"))
+	s.py.Run(`assert db.old.count_documents({}) == 1`)
 }
 
 func (s site) uniqueValuesAreExchanged() {

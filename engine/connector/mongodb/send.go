@@ -25,8 +25,10 @@ import (
 const (
 	insertOne = iota
 	deleteOne
+	deleteMany
 	replaceOne
 	updateOne
+	updateMany
 	operations
 )
 
@@ -43,14 +45,23 @@ func modelOf(c *bulk.Change) mongo.WriteModel {
 		return mongo.NewInsertOneModel().SetDocument(first)
 	case deleteOne:
 		return mongo.NewDeleteOneModel().SetFilter(first)
+	case deleteMany:
+		return mongo.NewDeleteManyModel().SetFilter(first)
 	case replaceOne:
 		return mongo.NewReplaceOneModel().SetFilter(first).SetReplacement(second).SetUpsert(true)
+	case updateMany:
+		return mongo.NewUpdateManyModel().SetFilter(first).SetUpdate(updateOf(second)).SetUpsert(true)
 	default:
-		if second.Index(0).Key() == mergeStage {
-			return mongo.NewUpdateOneModel().SetFilter(first).SetUpdate(bson.A{second}).SetUpsert(true)
-		}
-		return mongo.NewUpdateOneModel().SetFilter(first).SetUpdate(second).SetUpsert(true)
+		return mongo.NewUpdateOneModel().SetFilter(first).SetUpdate(updateOf(second)).SetUpsert(true)
 	}
+}
+
+// updateOf returns operators as they are, and a stage as a pipeline.
+func updateOf(update bson.Raw) any {
+	if update.Index(0).Key() == mergeStage {
+		return bson.A{update}
+	}
+	return update
 }
 
 // sender writes the changes of all tables of a server.
@@ -59,7 +70,7 @@ type sender struct{ *Server }
 var identicalDocuments = report.Difference{
 	Code:   report.KeysMayMerge,
 	Cause:  "identical documents with the same _id are stored once; unless a write was repeated, the source has duplicates",
-	Remedy: "leave out the column _id to keep them",
+	Remedy: `to keep them, leave out _id, as with match.projection = "{_id: 0}" in a MongoDB source`,
 }
 
 func (s sender) send(ctx context.Context, changes []bulk.Change) error {

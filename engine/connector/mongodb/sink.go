@@ -46,6 +46,7 @@ type sink struct {
 type destination struct {
 	namespace string
 	encoding  document.Encoding
+	many      bool                          // see reachesAll
 	reported  atomic.Pointer[record.Schema] // the last version of the table whose losses are reported
 }
 
@@ -153,7 +154,8 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 	}
 	table := s.table.Table()
 	return task.Outage().Do(ctx, func() error {
-		return cmp.Or(filled.checkOptions(ctx, task, table), filled.checkUpserts(ctx, task, table, s.Mirrors()))
+		many, err := s.reachesAll(ctx, filled)
+		return cmp.Or(err, filled.checkOptions(ctx, task, table), filled.checkUpserts(ctx, task, table, s.Mirrors(), many))
 	})
 }
 
@@ -256,14 +258,21 @@ func (s *sink) encode(_ context.Context, task plugin.Task, b *record.Batch) (bul
 		}
 		c.Key = s.keyOf(doc)
 		switch {
+		case remove && to.many:
+			c.Shard, c.Data = deleteMany, dst
 		case remove:
 			c.Shard, c.Data = deleteOne, dst
 		case s.replace && strings.HasPrefix(doc.Index(0).Key(), "$"):
 			err = advice.Errorf("the name of the first field begins with $, like an operator; rename the column")
+		case s.replace && to.many:
+			c.Shard, c.Data = updateMany, appendReplacement(dst, doc)
 		case s.replace:
 			c.Shard, c.Data = replaceOne, append(dst, doc...)
 		default:
 			c.Shard = updateOne
+			if to.many {
+				c.Shard = updateMany
+			}
 			c.Absent = b.Note(row).Absent
 			c.Data, err = appendMerge(dst, withoutAbsent(doc, c.Absent))
 		}

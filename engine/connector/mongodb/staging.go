@@ -93,8 +93,12 @@ func (s *sink) begin(ctx context.Context, task plugin.Task) error {
 	}
 	return retry.Outage(task.Log).Do(ctx, func() error {
 		encoding, err := s.encodingOf(ctx, task, filled)
+		if err != nil {
+			return err
+		}
+		many, err := s.reachesAll(ctx, filled)
 		if err == nil {
-			s.destination.Store(&destination{namespace: filled.path.String(), encoding: encoding})
+			s.destination.Store(&destination{namespace: filled.path.String(), encoding: encoding, many: many})
 		}
 		return err
 	})
@@ -111,11 +115,9 @@ func (t *target) Obstacle(ctx context.Context, recreate bool) (plugin.Obstacle, 
 		if found == nil {
 			return err
 		}
-		var hello struct{ Msg string }
-		if err := c.Database("admin").RunCommand(ctx, bson.M{"isMaster": 1}).Decode(&hello); err != nil {
+		if facts.sharded, err = isRouter(ctx, c); err != nil {
 			return err
 		}
-		facts.sharded = hello.Msg == "isdbgrid"
 		facts.derived = found.Derived
 		facts.anonymous = found.uuid == ""
 		facts.capped, _ = found.options.Lookup("capped").BooleanOK()
