@@ -2,6 +2,7 @@ package influxdb
 
 import (
 	"cmp"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -52,5 +53,40 @@ func TestRemediesOfTheSink(t *testing.T) {
 			}
 			return after
 		})
+	}
+}
+
+func TestABatchJobCountsEachMergedPoint(t *testing.T) {
+	const points = 50_000
+	lines := make([]string, points)
+	for i := range lines {
+		lines[i] = fmt.Sprint(1700000000+i, "|1")
+	}
+	b := formattest.Batch(t, formattest.Schema(t, "time bigint", "v int"), lines...)
+	defer b.Release()
+	var job plugin.Job
+	merged := func(measurement string, attempt int64) (n int) {
+		factory, _ := plugin.FindSink("InfluxDB")
+		opts, _ := factory.Spec.Parse(conf.ObjectOf("url", "http://influx.invalid", "database", "d", "measurement", measurement, "epoch", "s"))
+		made, err := factory.New(t.Context(), job, b.Schema, opts)
+		if err != nil {
+			t.Fatal(err)
+		}
+		job.Previous = made
+		encode, err := made.(*sink).Bind(t.Context(), plugin.Task{Attempt: attempt}, b)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for row := range points {
+			if c, _ := encode(nil, row, false); c.Differs != nil {
+				n++
+			}
+		}
+		return n
+	}
+	first, other := merged("m", 1), merged("other", 1)
+	again, replayed := merged("m", 1), merged("m", 2)
+	if first != 0 || other != 0 || again != points || replayed != 0 {
+		t.Errorf("merged points: %d at first, %d in another measurement, %d from a second table, %d after a restart", first, other, again, replayed)
 	}
 }

@@ -145,6 +145,8 @@ func TestTheSinkReportsDistantOverwritesAndADoubtfulUnit(t *testing.T) {
 	}
 	s.Must(s.Writes(rows.String(), s.block("measurement = m, key_time = id")))
 	s.Says("(?s)points in 1970.*overwrite each other")
+	twice := s.Input(contract.SimpleSchema, strings.Repeat(contract.Numbered(1, n), 2))
+	s.Fails(fmt.Sprint("(?s)overwrite each other.*", n), s.Run("run", s.Job("strict = true", twice, s.block("measurement = twice, key_time = id, epoch = s"))))
 	input := s.Input(contract.SimpleSchema, `{"id":1700000000,"name":"a"}`+"\n")
 	s.Must(s.Run("run", s.Job("strict = true", input, s.block("measurement = seconds, key_time = id, epoch = s"))))
 	s.Must(s.answers("SELECT * FROM seconds", `{"time":1700000000000000000,"name":"a"}`))

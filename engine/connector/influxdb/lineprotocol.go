@@ -3,6 +3,7 @@ package influxdb
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"hash/maphash"
@@ -16,6 +17,7 @@ import (
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/fit"
@@ -70,7 +72,8 @@ type mapping struct {
 	unit        int64 // see epochUnit
 	unitGiven   bool
 	rounds      bool // rounding = ALLOW
-	seed        maphash.Seed
+	merges      *mergeWatch
+	place       uint64 // the hash of the database and the retention policy
 	log         *slog.Logger
 	warnings    plugin.WarnOnce
 }
@@ -145,29 +148,30 @@ func (m *mapping) layout(table *record.Schema) (l layout, err error) {
 	return l, nil
 }
 
-func (m *mapping) encoder(b *record.Batch) (bulk.Encoder, error) {
+func (m *mapping) encoder(_ context.Context, task plugin.Task, b *record.Batch) (bulk.Encoder, error) {
 	l, err := m.layout(b.Schema)
 	if err != nil {
-		return nil, err
+		return nil, retry.Permanent(err)
 	}
 	e := &lineEncoder{layout: l, columns: b.Data.Columns()}
-	timeOf, seen := m.times(b), make(map[uint64]bool, b.Rows())
+	timeOf, overwrites := m.times(b), m.merges.finder(task, m.log)
+	seed := m.merges.seed
 	return func(dst []byte, row int, _ bool) (bulk.Change, error) {
 		at, badTime := timeOf(row)
 		dst, badTag := e.appendSeries(dst, row)
-		identity := maphash.Comparable(m.seed, [2]uint64{maphash.Bytes(m.seed, dst), uint64(at)})
+		identity := maphash.Comparable(seed, [3]uint64{m.place, maphash.Bytes(seed, dst), uint64(at)})
 		var c bulk.Change
 		dst, badField := e.appendFields(dst, row, &c)
 		if err := cmp.Or(badTime, badTag, badField); err != nil {
 			return bulk.Change{}, err
 		}
+		merges := m.time != "" && overwrites(identity, maphash.Bytes(seed, dst))
 		switch {
-		case b.Kind(row) == record.Insert && m.time != "" && (seen[identity] || overwritesRecent(identity, maphash.Bytes(m.seed, dst))):
+		case merges && b.Kind(row) == record.Insert:
 			c.Differs = &pointsMerge
 		case m.doubtsUnit(b, row, at):
 			c.Differs = &pointsIn1970
 		}
-		seen[identity] = true
 		c.Data = append(strconv.AppendInt(append(dst, ' '), at, 10), '\n')
 		return c, nil
 	}, nil
