@@ -17,14 +17,20 @@ import (
 // errSuperseded is not permanent, because the other connection may be a leftover from before a restore of the cluster's state.
 var errSuperseded = errors.New("a newer attempt of this task has taken over")
 
-// fence closes the connections of the earlier attempts of a pipeline, and fails if a later one is connected. It does nothing if the
-// server refuses the commands, as it does for a user without @admin.
-func (c conn) fence(task plugin.Task) error {
+const unfenced = "cannot close the connections of earlier attempts, so a write that a frozen node or a proxy has delayed may replace a " +
+	"newer value; allow the user CLIENT SETNAME, CLIENT LIST and CLIENT KILL"
+
+// fence closes the connections of the earlier attempts of a pipeline, and fails if a later one is connected. If the server refuses
+// the commands, as it does for a user without @admin, the guarantee of the plan remains: a delayed write may replace a newer one.
+func (c conn) fence(task plugin.Task, warnings *plugin.WarnOnce) error {
 	if task.RunID == "" { // a repair, which has no attempts
 		return nil
 	}
 	err := c.closeEarlierAttempts(fmt.Sprintf("seikan:%s:%d:", task.RunID, task.Pipeline), task.Attempt)
 	if reply, isReply := errors.AsType[redis.Error](err); isReply && !transient.MatchString(string(reply)) {
+		if task.Attempt > 1 {
+			warnings.Warn(task.Log, "fence", unfenced, "error", reply)
+		}
 		return nil
 	}
 	return err

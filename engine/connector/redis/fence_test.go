@@ -5,6 +5,8 @@ package redis
 import (
 	"crypto/rand"
 	"errors"
+	"log/slog"
+	"strings"
 	"testing"
 
 	"github.com/gomodule/redigo/redis"
@@ -19,15 +21,16 @@ type attempts struct {
 	*testing.T
 	*server
 	run string // also the key
+	log *strings.Builder
 }
 
 func newAttempts(t *testing.T) attempts {
 	env := parts.Own(t, "redis").Env
-	return attempts{t, &server{seeds: []string{env["REDIS_ADDR"]}, password: env["REDIS_PASSWORD"]}, rand.Text()}
+	return attempts{t, &server{seeds: []string{env["REDIS_ADDR"]}, password: env["REDIS_PASSWORD"]}, rand.Text(), new(strings.Builder)}
 }
 
 func (a attempts) connect(pipeline int, attempt int64) (bulk.Sender, error) {
-	return a.open(a.Context(), plugin.Task{RunID: a.run, Pipeline: pipeline, Attempt: attempt})
+	return a.open(a.Context(), plugin.Task{RunID: a.run, Pipeline: pipeline, Attempt: attempt, Log: slog.New(slog.NewTextHandler(a.log, nil))})
 }
 
 func (a attempts) mustConnect(pipeline int, attempt int64) bulk.Sender {
@@ -82,7 +85,15 @@ func TestTheFenceNeedsNoPrivilege(t *testing.T) {
 	admin.do("ACL", "SETUSER", admin.run, "on", ">secret", "~*", "+set")
 	a := admin
 	a.server = &server{seeds: admin.seeds, user: admin.run, password: "secret"}
+	admin.mustConnect(1, 2)
+	a.mustConnect(1, 1)
+	if a.log.Len() > 0 {
+		t.Errorf("a fenced or a first attempt warns: %s", a.log)
+	}
 	if err := a.set(a.mustConnect(1, 2), "written"); err != nil || admin.do("GET", a.run) != "written" {
 		t.Errorf("a user who may only write cannot: %v", err)
+	}
+	if !strings.Contains(a.log.String(), unfenced) {
+		t.Errorf("an attempt that cannot fence has logged %q", a.log)
 	}
 }

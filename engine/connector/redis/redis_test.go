@@ -236,3 +236,13 @@ func TestRedisOverTLS(t *testing.T) {
 	sh.Fails("IP SANs", read(trusted))
 	sh.Must(cmp.Or(read(trusted+"tls_verify_hostname = false"), read("tls_verify_certificate = false")))
 }
+
+func TestThePlanOfAStreamPromisesNoFence(t *testing.T) {
+	t.Parallel()
+	sh := contract.NewShell(t)
+	env := parts.Own(t, "redis").Env
+	sink := fmt.Sprintf(`Redis { nodes = [%q], auth = %q, data_type = key, key = "late:${id}" }`, env["REDIS_ADDR"], env["REDIS_PASSWORD"])
+	source := "FakeSource { " + contract.SimpleSchema + " }"
+	sh.Must(sh.Run("check", sh.Job("job.mode = STREAMING", source, sink)))
+	sh.Says("guarantee: at-least-once.*delayed may replace a newer row")
+}

@@ -31,6 +31,7 @@ type server struct {
 	db             int64
 	cluster        bool // required, not only detected
 	tls            *tls.Config
+	warnings       plugin.WarnOnce
 }
 
 func newServer(job plugin.Job, opts *option.Values) (s *server, err error) {

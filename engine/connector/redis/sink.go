@@ -264,7 +264,7 @@ func (s *server) open(ctx context.Context, task plugin.Task) (bulk.Sender, error
 				return nil, errors.Join(err, out.Close())
 			}
 			out.masters[addr] = &master{conn: c, addr: addr, replies: bufio.NewReaderSize(c.socket, 64<<10)}
-			if err := c.fence(task); err != nil {
+			if err := c.fence(task, &s.warnings); err != nil {
 				return nil, errors.Join(classify(addr, err), out.Close())
 			}
 		}
