@@ -79,13 +79,18 @@ func (r *reader) stateOf(ctx context.Context, split plugin.Split) ([]byte, error
 	return state, nil
 }
 
-// reportRestart reports a restart that has no position to continue from.
+// reportRestart reports a restart that has no position to continue from, or one that the connector may pass.
 func (r *reader) reportRestart(split plugin.Split) {
 	isRestored := r.positionless && split.At.Rows > 0
 	startsOver := r.unbounded && len(split.At.Token) == 0 && r.task.Attempt > 1
 	if isRestored || startsOver {
 		r.task.Report(report.Difference{Code: report.ReadIncomplete,
 			Cause:  "the hosted source has restarted without a position, so it may have repeated or missed rows",
+			Remedy: "compare the target with the source, or start the job anew into an empty target"})
+	}
+	if r.isCDC() && len(split.At.Token) > 0 { // the position does not tell whether it lies within a statement
+		r.task.Report(report.Difference{Code: report.ChangesMissed, Strict: report.PassesStrict,
+			Cause:  "the hosted CDC source was restored, and may have skipped the rest of a statement that changes several rows",
 			Remedy: "compare the target with the source, or start the job anew into an empty target"})
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	"seikan/engine/foundation/advice"
@@ -46,24 +47,42 @@ func (c connector) newSource(ctx context.Context, job plugin.Job, opts *option.V
 	if s.description, err = s.create(ctx, planning); err != nil {
 		return nil, err
 	}
-	for _, d := range s.differences {
+	for _, d := range slices.Concat(s.differences, s.risks()) {
 		job.Report(d)
-	}
-	if s.isCDC() && !strings.EqualFold(textOf(s.options, "exactly_once"), "true") {
-		job.Report(report.Difference{Code: report.ChangesMissed, Origin: report.Predicted, Remedy: "set exactly_once = true in the source",
-			Cause: "SeaTunnel's CDC sources may lose the rest of a statement's changes at a restore"})
 	}
 	return s, nil
 }
 
 func (s *source) isCDC() bool { return strings.HasSuffix(s.name, "-CDC") }
 
+// announcesSchemaChanges reports whether the connector has an option for events that announce them.
+func (s *source) announcesSchemaChanges() bool {
+	return s.name == "MySQL-CDC" || s.name == "Oracle-CDC"
+}
+
+// risks returns what a CDC source may lose with its options.
+func (s *source) risks() (found []report.Difference) {
+	if !s.isCDC() {
+		return nil
+	}
+	if !strings.EqualFold(textOf(s.options, "exactly_once"), "true") {
+		found = append(found, report.Difference{Code: report.ChangesMissed, Origin: report.Predicted,
+			Cause:  "SeaTunnel's CDC sources may lose the rest of a statement's changes at a restore",
+			Remedy: "set exactly_once = true in the source"})
+	}
+	if hasChosenColumns := s.options.Lookup("schema") != nil; !hasChosenColumns && !s.announcesSchemaChanges() {
+		found = append(found, report.Difference{Code: report.SchemaDiffers, Origin: report.Predicted, Strict: report.PassesStrict,
+			Cause:  "the hosted source does not announce schema changes, so it leaves out the columns that are added while it runs",
+			Remedy: "after adding a column, start the job anew into an empty target"})
+	}
+	return found
+}
+
 // askForSchemaChanges turns on the events at which the job stops, unless the job file decides. Without them, a source drops the values
 // of a new column silently. The option has another name from SeaTunnel 2.3.9 on, and other sources lack it.
 func (s *source) askForSchemaChanges() {
 	const newKey, oldKey = "schema-changes.enabled", "include.schema.changes"
-	hasOption := s.name == "MySQL-CDC" || s.name == "Oracle-CDC"
-	if !hasOption || s.options.Lookup(newKey) != nil || bytes.Contains(conf.JSON(s.options), []byte(oldKey)) {
+	if !s.announcesSchemaChanges() || s.options.Lookup(newKey) != nil || bytes.Contains(conf.JSON(s.options), []byte(oldKey)) {
 		return
 	}
 	s.options.Put(newKey, true)
