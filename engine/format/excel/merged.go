@@ -1,10 +1,14 @@
 package excel
 
 import (
+	"cmp"
+	"fmt"
 	"io"
 	"slices"
 	"strconv"
 	"strings"
+
+	"seikan/engine/foundation/lazyregexp"
 )
 
 // span is a merged range.
@@ -41,22 +45,30 @@ func (b *xlsx) eachMerged(part string, visit func(span)) error {
 		if err != nil {
 			return err
 		}
-		if kind == startTag && string(p.name) == "mergeCell" {
-			visit(spanOf(p.attribute("ref")))
+		if kind != startTag || string(p.name) != "mergeCell" {
+			continue
 		}
+		s, err := spanOf(p.attribute("ref"))
+		if err != nil {
+			return err
+		}
+		visit(s)
 	}
 }
 
-// spanOf parses a range such as B1:D2. It returns the zero span for an invalid one, which merges nothing.
-func spanOf(ref string) span {
-	const letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
-	first, last, _ := strings.Cut(ref, ":")
-	number, err := strconv.ParseInt(strings.TrimLeft(first, letters), 10, 64)
-	if err != nil {
-		return span{}
+var cellRange = lazyregexp.New(`^([A-Za-z]{1,3})([1-9]\d{0,8})(?::([A-Za-z]{1,3})([1-9]\d{0,8}))?$`)
+
+// spanOf parses a range such as B1:D2, or a single cell.
+func spanOf(ref string) (span, error) {
+	parts := cellRange.FindStringSubmatch(strings.ReplaceAll(strings.TrimSpace(ref), "$", ""))
+	if parts == nil {
+		return span{}, damaged(fmt.Errorf("the merged cells %.40q are no range such as B1:D2; unmerge them, and save the workbook again", ref))
 	}
-	lastRow, _ := strconv.ParseInt(strings.TrimLeft(last, letters), 10, 64) // a single cell has none
-	return span{row: number, lastRow: lastRow, from: columnIndex([]byte(first)), to: columnIndex([]byte(last))}
+	row, _ := strconv.ParseInt(parts[2], 10, 64) // both are digits
+	lastRow, _ := strconv.ParseInt(cmp.Or(parts[4], parts[2]), 10, 64)
+	from := columnIndex([]byte(parts[1]))
+	to := columnIndex([]byte(cmp.Or(parts[3], parts[1])))
+	return span{row: min(row, lastRow), lastRow: max(row, lastRow), from: min(from, to), to: max(from, to)}, nil
 }
 
 // coverage returns the argument of header.Join for the rows with some numbers. In a row with merged cells, these say how far a label

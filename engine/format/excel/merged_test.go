@@ -1,8 +1,10 @@
 package excel
 
 import (
+	"bytes"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/xuri/excelize/v2"
@@ -52,6 +54,44 @@ func TestAMergedCellHasItsValueInAllItsRows(t *testing.T) {
 			if err != nil || bad != nil || !slices.Equal(rows, want[at:]) {
 				t.Errorf("%s from row %d: %q, %q, %v", name, at, rows, bad, err)
 			}
+		}
+	}
+}
+
+func TestAMalformedMergeIsAnError(t *testing.T) {
+	t.Parallel()
+	book := newWorkbook(t, func(f *excelize.File) error {
+		return errors.Join(set(f, "Sheet1", map[string]any{"A1": "West", "B1": "Osaka", "B2": "Nara"}), f.MergeCell("Sheet1", "A1", "A2"))
+	})
+	xlsx := func(ref string) []byte {
+		return replaced(t, book, "xl/worksheets/sheet1.xml", func(sheet []byte) []byte {
+			return bytes.Replace(sheet, []byte(`mergeCell ref="A1:A2"`), []byte(`mergeCell ref="`+ref+`"`), 1)
+		})
+	}
+	xml := func(height string) []byte {
+		return xml2003Of(`<Row><Cell ss:MergeDown="` + height + `"><Data ss:Type="String">West</Data></Cell></Row>` +
+			`<Row><Cell ss:Index="2"><Data ss:Type="String">Nara</Data></Cell></Row>`)
+	}
+	for _, c := range []struct {
+		data          []byte
+		last, problem string
+	}{
+		{xlsx("A1:A2"), "+I|West|Nara", ""},
+		{xlsx("$a$1:$a$2"), "+I|West|Nara", ""},
+		{xlsx("A2:A1"), "+I|West|Nara", ""},
+		{xlsx("A1"), "+I|∅|Nara", ""},
+		{xlsx("A1:A"), "", `"A1:A"`},
+		{xlsx("A0:A2"), "", `"A0:A2"`},
+		{xlsx("A1-A2"), "", `"A1-A2"`},
+		{xml("1"), "+I|West|Nara", ""},
+		{xml("one"), "", "a merged cell in row 1"},
+	} {
+		rows, _, err := read(t, formattest.File("f", c.data), "", formattest.Schema(t, "region string", "city string"), nil, 0)
+		if c.problem != "" && (err == nil || !strings.Contains(err.Error(), c.problem)) {
+			t.Errorf("error %v, want one with %s", err, c.problem)
+		}
+		if c.problem == "" && (err != nil || !slices.Contains(rows, c.last)) {
+			t.Errorf("%q, %v; want %s", rows, err, c.last)
 		}
 	}
 }
