@@ -33,41 +33,47 @@ func (a *annotations) addLink(address, place string) {
 	a.links[bareLink(address)] = address
 }
 
+// schemes matches the beginnings of an address that people leave out.
+const schemes = `mailto:|tel:|file:|ftp://|https?://`
+
 var (
-	cellReference = lazyregexp.New(`^(.*!)?(\$?[A-Z]+\$?\d+|R[\d[\]-]*C[\d[\]-]*)$`)
+	cellReference = lazyregexp.New(`^(.*!)?(\$?[A-Z]+\$?\d+|R[\d[\]-]*C[\d[\]-]*)$|^[\pL\d_.]*\[.*\]$`)
+	quotedScheme  = lazyregexp.New(`^"(?i:` + schemes + `)"\s*&\s*`)
+	leadingScheme = lazyregexp.New(`^(` + schemes + `)?/*`)
 	quotedText    = lazyregexp.New(`^"([^"]|"")*"$`)
 )
 
 // addFormula adds the link of a formula that shows a label in place of its target, unless the target is the value of a cell.
 func (a *annotations) addFormula(formula string) {
 	_, arguments, isLink := strings.Cut(formula, "HYPERLINK(")
-	target, hasLabel := firstArgument(arguments)
+	target, rest, hasLabel := firstArgument(arguments)
+	isLabel := strings.HasPrefix(strings.TrimSpace(rest), target+")")
 	switch {
-	case !isLink, !hasLabel, strings.HasPrefix(target, `"#`):
+	case !isLink, !hasLabel, isLabel, strings.HasPrefix(target, `"#`):
 	case quotedText.MatchString(target):
 		a.addLink(strings.ReplaceAll(target[1:len(target)-1], `""`, `"`), "")
-	case !cellReference.MatchString(target):
+	case !cellReference.MatchString(quotedScheme.ReplaceAllString(target, "")):
 		a.addLink(target, "")
 	}
 }
 
 // firstArgument returns that of a function if another one follows. text begins after the parenthesis.
-func firstArgument(text string) (argument string, isFollowed bool) {
+func firstArgument(text string) (argument, rest string, isFollowed bool) {
 	depth, quoted := 0, false
 	for i := 0; i < len(text) && depth >= 0; i++ {
 		switch c := text[i]; {
 		case c == '"':
 			quoted = !quoted
 		case quoted:
-		case c == '(':
+		case c == '(', c == '[':
 			depth++
-		case c == ')':
+		case c == ')', c == ']':
 			depth--
 		case c == ',' && depth == 0:
-			return strings.TrimSpace(text[:i]), true
+			return strings.TrimSpace(text[:i]), text[i+1:], true
 		}
 	}
-	return "", false
+	return "", "", false
 }
 
 // annotations returns those of the worksheet in a part.
@@ -131,11 +137,12 @@ func bareLink(address string) string {
 	if unescaped, err := url.PathUnescape(address); err == nil {
 		address = unescaped
 	}
-	for _, scheme := range []string{"mailto:", "http://", "https://"} {
-		address = strings.TrimPrefix(address, scheme)
-	}
-	return strings.TrimSuffix(address, "/")
+	address = strings.ToLower(strings.TrimSpace(strings.ReplaceAll(address, `\`, "/")))
+	address = address[len(leadingScheme.FindString(address)):]
+	return strings.TrimSuffix(withoutEmptyPath.Replace(address), "/")
 }
+
+var withoutEmptyPath = strings.NewReplacer("/?", "?", "/#", "#")
 
 // unreadAnnotation describes an annotation of a sheet whose content no cell shows. It returns "" if there is none.
 func (b *book) unreadAnnotation(from *sheet) (string, error) {
@@ -154,7 +161,7 @@ func (b *book) unreadAnnotation(from *sheet) (string, error) {
 	return "a link to " + withoutQuery, nil
 }
 
-// dropShownLinks removes the links whose target is the text of a cell.
+// dropShownLinks removes the links whose target is the text of a cell, or a word in it.
 func (b *book) dropShownLinks(from *sheet, links map[string]string) error {
 	if len(links) == 0 {
 		return nil
@@ -173,6 +180,11 @@ func (b *book) dropShownLinks(from *sheet, links map[string]string) error {
 		}
 		for _, text := range s.texts() {
 			delete(links, bareLink(text))
+			for word := range strings.FieldsSeq(text) {
+				if strings.ContainsAny(word, "./@") {
+					delete(links, bareLink(strings.Trim(word, `()<>".,;`)))
+				}
+			}
 		}
 	}
 	return b.texts.err
