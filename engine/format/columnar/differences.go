@@ -46,9 +46,44 @@ func (r *Reading) compare(task plugin.Task, table string, f *input, columns []Co
 		}
 	}
 	if len(missing) > 0 {
-		found.Missing("a file lacks columns that the job names; they are null in its rows", f.file.Name(), missing, unread(f, schema))
+		found.Missing(lacksColumns, f.file.Name(), missing, unread(f, schema))
+	}
+	for i, c := range columns {
+		if want := schema.Columns[i]; c.Index >= 0 && want.Type.Contains(record.Row) {
+			have, _ := f.Type(c.Index) // without a type, it has no fields
+			findRenamed(&found, f.file.Name(), have, want.Type, want.Name+".")
+		}
 	}
 }
+
+// findRenamed reports the nested fields that the job names and a file lacks, if the file has others beside them that are not read.
+func findRenamed(found *delimited.Findings, file string, have, read record.Type, path string) {
+	if have.Elem != nil && read.Elem != nil {
+		findRenamed(found, file, *have.Elem, *read.Elem, path)
+	}
+	var missing, others []string
+	for _, f := range read.Fields {
+		if at := indexOf(have.Fields, f.Name); at >= 0 {
+			findRenamed(found, file, have.Fields[at].Type, f.Type, path+f.Name+".")
+		} else {
+			missing = append(missing, path+f.Name)
+		}
+	}
+	for _, f := range have.Fields {
+		if indexOf(read.Fields, f.Name) < 0 {
+			others = append(others, path+f.Name)
+		}
+	}
+	if len(others) > 0 {
+		found.Missing(lacksColumns, file, missing, others)
+	}
+}
+
+func indexOf(fields []record.Field, name string) int {
+	return slices.IndexFunc(fields, func(f record.Field) bool { return strings.EqualFold(f.Name, name) })
+}
+
+const lacksColumns = "a file lacks columns that the job names; they are null in its rows"
 
 var readNanoseconds = advice.Define("%s", advice.New(`declare the column as "timestamp(9)" in schema`).
 	For(advice.Copy, "use --type 'COLUMN=timestamp(9)'"))
