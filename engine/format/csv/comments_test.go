@@ -38,3 +38,35 @@ func TestCommentsThatAreReadAsRowsAreReported(t *testing.T) {
 		}
 	}
 }
+
+func TestAFileThatBeginsWithCommentsHasThemBelowItsHeaderToo(t *testing.T) {
+	t.Parallel()
+	const header = "# Fuels\na,b,c\n"
+	for _, c := range []struct {
+		in, options   string
+		rows, skipped int64
+	}{
+		{header + "1,2,3\n# Sources: x, y, z\n4,5,6\n", "", 2, 1},
+		{header + "1,2,3\n# Sources: x, y, z\n", "skip_header_row_number = 2", 1, 1},
+		{header + "1,2,3\n# Sources: x, y, z\n", "report_omitted = []", 1, 0},
+		{header + "1,2,3\n# End\n#\n", "", 1, 0},
+		{header + "\"# 1\",2,3\n#fff,2,3\n", "", 2, 0},
+		{"Fuels\na,b,c\n# of customers,2,3\n", "", 1, 0},
+	} {
+		task := plugintest.Task(t, 1)
+		var rows, skipped int64
+		f := formattest.File("f.csv", []byte(c.in))
+		spec := append(Format{}.ReadOptions(), plugin.ReportOmitted)
+		reading, err := Format{}.Reading(formattest.Options(t, spec, c.options), abc, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = formattest.Read(t.Context(), task, reading, f, whole, record.Position{}, func(b *record.Batch) { rows += int64(b.Rows()) })
+		for _, d := range task.Differences.List() {
+			skipped += d.Count
+		}
+		if err != nil || rows != c.rows || skipped != c.skipped {
+			t.Errorf("%q, %s: %d rows are read and %d reported; error %v", c.in, c.options, rows, skipped, err)
+		}
+	}
+}

@@ -57,6 +57,7 @@ type Fields struct {
 	folder  *header.Folder
 
 	reportsSkipped bool // see plugin.OmittedLines
+	acceptsSkipped bool // see plugin.AcceptsOmitted
 }
 
 // usual are the delimiters that people use. Blanks are also in texts, so they need a header.
@@ -68,6 +69,7 @@ func (s *Source) FindFields(opts *option.Values, scanner func(delim string) Spli
 	s.Fields = &Fields{Columns: s.Cells, Mode: HeaderMode(opts), Delimiter: opts.String(FieldDelimiter.Key), strict: s.Values.Strictness != textvalue.Lenient, anyNull: s.guessed, end: s.End,
 		ownNumbers: s.Values.Canonical(record.Of(record.Double)) != nil}
 	s.Fields.reportsSkipped = plugin.ReportsOmitted(opts, plugin.OmittedLines)
+	s.Fields.acceptsSkipped = plugin.AcceptsOmitted(opts)
 	for _, c := range s.Rows.Columns {
 		if c.Type.Kind.Numeric() {
 			s.Fields.Numbers = append(s.Fields.Numbers, c.Name)
@@ -95,7 +97,8 @@ type delimiterTrial struct {
 	surplus  bool // a row has a value after the last column
 	rowNames bool // rows have one field more than the header
 
-	above []report.Difference // see RowsAbove
+	above       []report.Difference // see RowsAbove
+	hasComments bool                // see Layout.HasComments
 }
 
 // named reports whether the file has a header with all columns.
@@ -114,6 +117,7 @@ func (c *Fields) look(ctx context.Context, h Head, l *Layout) error {
 	l.Fields = m.Fields
 	l.Width = m.Width
 	l.Header = m.Header
+	l.HasComments = m.hasComments
 	l.Skip = h.skip(m.scanner, m.Skip)
 	if lines, ok := m.scanner.(*Lines); ok && c.Escaped != nil && h.escapes(lines, l) {
 		escaped := *lines
@@ -250,6 +254,7 @@ func (c *Fields) find(h Head, rows [][]byte, s Splitter) (delimiterTrial, error)
 	}
 	f := delimiterTrial{Match: m, scanner: s, width: max(width, 0), fits: fit > 0 && fit >= rest}
 	f.above = RowsAbove(h.File.Name(), sample, m, c.reportsSkipped)
+	f.hasComments = err == nil && hasCommentsAbove(sample, m)
 	if c.reportsSkipped {
 		f.above = append(f.above, DoubtfulRow(h.File.Name(), sample.Rows[m.Skip:], m, c.Mode)...)
 	}

@@ -37,6 +37,8 @@ type Layout struct {
 	Unnamed []int    // fields that must be empty, because no column gets them
 	Skip    int      // bytes of Head.Text before the first row of data
 	Whole   bool     // the file cannot be cut
+	// HasComments indicates that comments precede the header, so that such lines below it are comments too.
+	HasComments bool
 	Findings
 	// End is called when a file, or its first piece, is read. It may add Notes and Differences, or return an error about
 	// all rows. It may be nil.

@@ -306,14 +306,22 @@ func (r *reader) convert(ctx context.Context, data []byte) error {
 		r.grid.rejectValues(r.layout.Unnamed)
 	}
 	rejected := r.add(data)
-	if r.layout.isCSV() {
+	switch {
+	case !r.layout.isCSV():
+	case r.layout.HasComments:
+		rejected = r.comments.skip(r.grid, data)
+	default:
 		r.comments.count(r.grid, data)
 	}
 	for _, row := range rejected {
-		if r.grid.failed[row].err == errHeader {
+		switch r.grid.failed[row].err {
+		case errComment:
+		case errHeader:
 			r.source.warned.Warn(r.task.Log, "again", "the header appears again between the rows, as in concatenated files; it is not read as data", "file", r.file.Name())
-		} else if err := r.reject(ctx, row, data); err != nil {
-			return err
+		default:
+			if err := r.reject(ctx, row, data); err != nil {
+				return err
+			}
 		}
 		r.drop(row)
 	}
