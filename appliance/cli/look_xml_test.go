@@ -40,3 +40,22 @@ func TestNestedXMLIntoAFolder(t *testing.T) {
 		b.run("copy", folder, "-").check(t, 0, []string{"no,by_name\n3,Ann\n"}, nil)
 	}
 }
+
+func TestAFieldOfAnXMLParentGetsAFreeName(t *testing.T) {
+	b := newBench(t)
+	load := func(item, target string) result {
+		in := b.file("a.xml", `<all><order id="7">`+item+item+`</order><order id="8"/></all>`)
+		return b.run("copy", in, target, "--strict", "--set", "xml_row_tag=item")
+	}
+	const plain, named = "<item><n>1</n></item>", "<item><n>2</n><order_id>9</order_id></item>"
+	table := "sqlite:" + b.dir + "/o.db/t"
+	load(named, table).check(t, 0, nil, nil)
+	load(plain, table).check(t, 0, nil, nil)
+	b.run("copy", table, "-").check(t, 0, []string{"n,order_id,order__id\n2,9,7\n2,9,7\n1,,7\n"}, nil)
+
+	older := "sqlite:" + b.dir + "/o.db/older"
+	load(plain, older).check(t, 0, nil, nil)
+	load("<item><n>3</n><order_id>7</order_id></item>", older).check(t, 0, nil, nil)
+	load(named, older).check(t, 1, nil, []string{"order__id"})
+	b.run("copy", older, "-").check(t, 0, []string{"n,order_id\n1,7\n1,7\n3,7\n"}, nil)
+}

@@ -55,7 +55,8 @@ type Recognized struct {
 	Optional int           // see infer.Header
 	// Nested are those of the Columns that release 0.2.0 left out, so that a target which it has created lacks them.
 	Nested []string
-	// Prefixed are the full names of fields with a namespace prefix. A column with such a name gets the field instead of one of Columns.
+	// Prefixed are the longer names of fields, such as those with a namespace prefix. A column with such a name gets the field instead
+	// of one of Columns.
 	Prefixed []string
 	// Observed indicates that the values are in Probe.Values. Otherwise, they are read as strings to find their types.
 	Observed bool

@@ -15,6 +15,8 @@ import (
 type omitted struct {
 	outer []string // elements outside the rows that have text or attributes
 	inner []string // parts of rows
+
+	hidden []string // the spare parentNames of fields that differ from those of a row with their usual names
 }
 
 // maxOmitted limits the names in a report.
@@ -72,6 +74,11 @@ func (s *scanner) reportOmitted(found *delimited.Findings) {
 		found.Differ(report.Difference{Code: report.InputSkipped, Cause: "text or attributes outside the rows are not read",
 			Remedy:  plugin.AcceptOmitted,
 			Example: s.file.Name() + " has them in " + strings.Join(s.omitted.outer, ", ")})
+	}
+	for _, column := range s.omitted.hidden {
+		found.Differ(report.Difference{Code: report.ColumnOmitted, Column: column, Example: s.file.Name(),
+			Cause:  "a field of the parent is not read, because the rows have another value under its name",
+			Remedy: "add this column to the target, and to the schema of a job file"})
 	}
 	if len(s.omitted.inner) > 0 {
 		found.Differ(report.Difference{Code: report.ColumnOmitted, Cause: "text or attributes of a row have no column of their own",

@@ -1,8 +1,10 @@
 package xml
 
 import (
+	"bytes"
 	"encoding/xml"
 	"slices"
+	"strings"
 
 	"seikan/engine/format/delimited"
 	"seikan/engine/foundation/advice"
@@ -57,9 +59,18 @@ func (s *scanner) enterParent(t xml.StartElement) error {
 	return nil
 }
 
+// parentNames returns the names of the column for a field of a parent: the usual one, and one for rows that have such a field too.
+func parentNames(parent, field string) (usual, spare string) {
+	return local(parent) + "_" + field, local(parent) + "__" + field
+}
+
 // parentColumn returns the column for a field of the parent, or -1.
 func (s *scanner) parentColumn(field string) int {
-	return slices.Index(s.names.Columns, local(s.reading.parent)+"_"+field)
+	usual, spare := parentNames(s.reading.parent, field)
+	if column := slices.Index(s.names.Columns, spare); column >= 0 {
+		return column
+	}
+	return slices.Index(s.names.Columns, usual)
 }
 
 // leave handles the end of an element outside the rows, after which some elements are open.
@@ -104,13 +115,19 @@ func (s *scanner) takeRow() bool {
 // inherit gives a row the values of its parent, unless it has fields of the same names.
 func (s *scanner) inherit(r *row) {
 	for column, text := range r.inherited {
-		if c := &r.cells[column]; !c.given {
-			*c = cell{text: append(c.text, text...), given: true}
-			if r.bytes += len(text); r.bytes > delimited.MaxRow {
-				r.fail(advice.Errorf("the row is longer than %d MiB", delimited.MaxRow>>20))
+		c := &r.cells[column]
+		if c.given {
+			if own := bytes.TrimSpace(text); len(own) > 0 && !bytes.Equal(own, bytes.TrimSpace(c.text)) {
+				_, spare := parentNames(s.reading.parent, strings.TrimPrefix(s.names.Columns[column], local(s.reading.parent)+"_"))
+				addName(&s.omitted.hidden, spare)
 			}
-			s.names.Occurs(column)
+			continue
 		}
+		*c = cell{text: append(c.text, text...), given: true}
+		if r.bytes += len(text); r.bytes > delimited.MaxRow {
+			r.fail(advice.Errorf("the row is longer than %d MiB", delimited.MaxRow>>20))
+		}
+		s.names.Occurs(column)
 	}
 }
 
@@ -156,9 +173,17 @@ func addParent(out *plugin.Recognized, elements []*element, outer []string) {
 	for _, c := range elements[1:] {
 		fields = append(fields, local(c.name))
 	}
+	isAmong := func(columns []string, name string) bool {
+		return slices.ContainsFunc(columns, func(other string) bool { return header.Fold(other) == header.Fold(name) })
+	}
+	ofRows := slices.Clone(out.Columns)
 	for _, field := range fields {
-		column := local(p.name) + "_" + field
-		if !slices.ContainsFunc(out.Columns, func(other string) bool { return header.Fold(other) == header.Fold(column) }) {
+		column, spare := parentNames(p.name, field)
+		out.Prefixed = append(out.Prefixed, spare)
+		if isAmong(ofRows, column) {
+			column = spare
+		}
+		if !isAmong(out.Columns, column) {
 			out.Columns = append(out.Columns, column)
 			out.Nested = append(out.Nested, column)
 		}
