@@ -143,6 +143,10 @@ func (h Header) Notes(file string, rows [][]string, given Given) (notes []*advic
 		notes = append(notes, advice.New("%s has no header. If its first row has the names of the columns, %s.",
 			advice.Place(file), firstRowIsHeader))
 	}
+	if label := h.loneLabel(rows); label != "" {
+		notes = append(notes, advice.New("%s has %.40q above its header, which becomes a part of several names. To skip it, %s.",
+			advice.Place(file), advice.Value(label), advice.Set("skip_header_row_number", "")))
+	}
 	isGuessed := h.At >= 0 && h.Upper == 0 && given.Mode == header.Auto && given.Skip < 0
 	if isGuessed && !looksLikeNames(rows[h.At], rows[min(h.First, len(rows)):]) {
 		row := advice.Value(fmt.Sprintf("%.60s", strings.Join(rows[h.At], ", ")))

@@ -132,3 +132,22 @@ func TestLinksAndSentencesAreNoNames(t *testing.T) {
 		}
 	}
 }
+
+func TestALoneWordThatSpreadsIntoNamesIsNoted(t *testing.T) {
+	t.Parallel()
+	for text, noted := range map[string]bool{
+		",draft,,/id,city,a,b/1,Osaka,2,3/2,Nara,3,5":          true,
+		",,,kg/id,city,a,b/1,Osaka,2,3/2,Nara,3,5":             false,
+		",Sales,,Cost,/Region,Q1,Q2,Q1,Q2/a,1,2,3,4/b,5,6,7,9": false,
+		"id,city/1,Osaka": false,
+	} {
+		var rows [][]string
+		for row := range strings.SplitSeq(text, "/") {
+			rows = append(rows, strings.Split(row, ","))
+		}
+		given := Given{Skip: -1}
+		if notes := fmt.Sprint(FindHeader(rows, given).Notes("f", rows, given)); strings.Contains(notes, "skip_header_row_number") != noted {
+			t.Errorf("%s: %s", text, notes)
+		}
+	}
+}

@@ -119,3 +119,16 @@ func isMark(label string) bool {
 	hasMeaning := func(r rune) bool { return isWordly(r) || unicode.IsDigit(r) || unicode.IsSymbol(r) }
 	return (len(runes) == 1 && unicode.IsLower(runes[0])) || !slices.ContainsFunc(runes, hasMeaning)
 }
+
+// loneLabel returns the only text above the names of a header, if it spreads beyond its column. It may name a group, or be a remark.
+func (h Header) loneLabel(rows [][]string) string {
+	if h.Upper != 1 || filled(rows[h.At-1]) != 1 {
+		return ""
+	}
+	column := firstFilled(rows[h.At-1])
+	label := strings.TrimSpace(rows[h.At-1][column])
+	if !isFilled(rows[h.At], column+1) || isMark(label) {
+		return ""
+	}
+	return label
+}
