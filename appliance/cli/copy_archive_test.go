@@ -69,3 +69,16 @@ func TestCopyWithALimitSaysThatItIsIncomplete(t *testing.T) {
 		t.Errorf("files count as delivered: %+v", r)
 	}
 }
+
+func TestTheRemedyForSkippedArchivesLoadsEachOfThemOnce(t *testing.T) {
+	b := newBench(t)
+	table := "sqlite:" + b.dir + "/a.db/t"
+	load := []string{"copy", b.dir + "/in/", table, "--set", "discovery_mode=new"}
+	b.put("in/a.zip", zipOf(t, "x.csv", "id,city\n1,Osaka\n"))
+	b.run(load...).check(t, 0, nil, nil)
+	b.put("in/b.zip", zipOf(t, "x.csv", "id,city\n3,Kobe\n"))
+	b.put("in/c.csv", "id,city\n2,Nara\n")
+	b.run(load...).check(t, 0, nil, []string{"to read the archives too, use --set archive_as_directory=true"})
+	b.run(append(load, "--strict", "--set", "archive_as_directory=true")...).check(t, 0, nil, nil)
+	b.run("copy", table, "-").check(t, 0, []string{"id,city\n1,Osaka\n2,Nara\n3,Kobe\n"}, nil)
+}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/format/archive"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
@@ -137,12 +138,19 @@ func (r *listResult) skipped() (found []report.Difference) {
 			Remedy: "rename them if they have data, and otherwise move them out of the directory"})
 	}
 	if r.otherFormats.n > 0 {
-		found = append(found, report.Difference{Code: report.InputSkipped, Example: counted(r.otherFormats.n, r.otherFormats.first),
+		d := report.Difference{Code: report.InputSkipped, Example: counted(r.otherFormats.n, r.otherFormats.first),
 			Cause:  "files of another format are not read",
-			Remedy: plugin.AcceptOmitted})
+			Remedy: plugin.AcceptOmitted}
+		if r.archives == nil && slices.ContainsFunc(r.otherFormats.first, archive.Named) {
+			d.Remedy = includeArchives
+		}
+		found = append(found, d)
 	}
 	return slices.Concat(found, r.skippedUnfinished(), r.entries.differences())
 }
+
+var includeArchives = advice.Define("to read the archives too, %s; if they are not needed, %s",
+	advice.Set(asDirectory.Key, "true"), advice.Set(plugin.ReportOmitted.Key, "[]"))
 
 func (r *listResult) skippedUnfinished() []report.Difference {
 	if len(r.unfinished) == 0 {
