@@ -13,29 +13,46 @@ import (
 	"seikan/engine/plugin"
 )
 
-// NewRows returns the plugin.Range.From of the rows that a file has gained. before must be its earlier bytes, with which now begins.
-// known is 0, or an earlier result for the file, which spares reading the rows before it.
-//
-// ok is false if the new bytes change an earlier row. They may continue its last value, close a quote, or show another header.
-func (s *Source) NewRows(ctx context.Context, before, now plugin.File, known int64) (from int64, ok bool, err error) {
+// Growth says how to read what a file has gained. The zero value means that the new bytes change earlier rows: they may close a quote,
+// or show another header.
+type Growth struct {
+	Continues bool  // the rows before From are as they were
+	From      int64 // a plugin.Range.From
+	Completes bool  // the row at From was the last one, and had no end
+}
+
+// NewRows finds the rows that a file has gained. before must be its earlier bytes, with which now begins.
+// known is 0, or an earlier Growth.From of the file, which spares reading the rows before it.
+func (s *Source) NewRows(ctx context.Context, before, now plugin.File, known int64) (Growth, error) {
 	old, err := s.measure(ctx, before, known, -1)
 	switch {
 	case err != nil:
-		return 0, false, unlessInvalid(err)
+		return Growth{}, unlessInvalid(err)
 	case old.rows == 0 && known > 0:
 		return s.NewRows(ctx, before, now, 0)
 	case old.rows == 0:
-		return 0, true, nil
+		return Growth{Continues: true}, nil
 	}
 	same, err := s.measure(ctx, now, known, old.rows)
 	if err != nil {
-		return 0, false, unlessInvalid(err)
+		return Growth{}, unlessInvalid(err)
 	}
-	if same.rows != old.rows || same.last != old.last || same.sum != old.sum {
-		return 0, false, nil
+	isIntact := same.last == old.last && same.sum == old.sum
+	hadNoEnd := old.last.To == old.next
+	if same.rows != old.rows || same.last.From != old.last.From || !(isIntact || hadNoEnd) {
+		return Growth{}, nil
 	}
-	ok, err = s.sameLayout(ctx, before, now)
-	return same.next, ok, unlessInvalid(err)
+	if ok, err := s.sameLayout(ctx, before, now); !ok {
+		return Growth{}, unlessInvalid(err)
+	}
+	if isIntact {
+		return Growth{Continues: true, From: same.next}, nil
+	}
+	complete, err := s.measure(ctx, now, known, old.rows-1)
+	if err != nil {
+		return Growth{}, unlessInvalid(err)
+	}
+	return Growth{Continues: true, From: max(complete.next, known), Completes: true}, nil
 }
 
 // unlessInvalid returns nil for an error about the content of a file.

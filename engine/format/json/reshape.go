@@ -82,8 +82,8 @@ func (r *reshaping) SamePrefix(ctx context.Context, f plugin.File, piece plugin.
 }
 
 // NewRows takes the place of that of delimited.Source. A file with one value cannot grow without changing its end.
-func (r *reshaping) NewRows(context.Context, plugin.File, plugin.File, int64) (from int64, ok bool, err error) {
-	return 0, false, nil
+func (r *reshaping) NewRows(context.Context, plugin.File, plugin.File, int64) (delimited.Growth, error) {
+	return delimited.Growth{}, nil
 }
 
 // reshaped is a file as JSON Lines.

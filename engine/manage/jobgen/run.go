@@ -115,7 +115,12 @@ func (c Copy) check(ctx context.Context, t table, r Runner) error {
 	tolerant := slices.ContainsFunc(c.Env, func(f *conf.Field) bool { return strings.HasPrefix(f.Key, "dirty") })
 	tableMayReject := !c.To.hasFiles() && (t.Rejects || t.declared.Unproven)
 	if !tolerant && (tableMayReject || t.declared.UnprovenInFiles) {
-		task := checkTask(func(row plugin.DirtyRow) error { return c.rejection(t, row.Err) })
+		task := checkTask(func(row plugin.DirtyRow) error {
+			if file.IsHalfWritten(row) {
+				return nil
+			}
+			return c.rejection(t, row.Err)
+		})
 		if err := plugin.ReadAll(r.scan(ctx, "Checking"), t.Source, task, func(*record.Batch) error { return nil }); err != nil {
 			return err
 		}

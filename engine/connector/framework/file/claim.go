@@ -77,6 +77,7 @@ func (s *source) claim(ctx context.Context, task plugin.Task) (map[string]string
 	}
 	for _, c := range all {
 		c.inherit()
+		c.reportCutOff(task)
 	}
 	keepEarlierContents(all, earlier)
 	for _, c := range all {

@@ -40,8 +40,9 @@ func (t *table) stillHas(ctx context.Context, claim delivery, now Info) (bool, e
 	if err != nil {
 		return false, err
 	}
-	t.compared.Store(key, !d.again)
-	return !d.again, nil
+	has := !d.again && !d.completes
+	t.compared.Store(key, has)
+	return has, nil
 }
 
 // asClaimed returns the version in which to read a file: the claimed one if the file has only grown or was sent again, else now.

@@ -8,12 +8,13 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"seikan/engine/format/delimited"
 	"seikan/engine/plugin"
 )
 
 // growingReading is a plugin.FileReading of files to which rows can be appended. See delimited.Source.NewRows.
 type growingReading interface {
-	NewRows(ctx context.Context, before, now plugin.File, known int64) (from int64, ok bool, err error)
+	NewRows(ctx context.Context, before, now plugin.File, known int64) (delimited.Growth, error)
 }
 
 var digestBuffers = sync.Pool{New: func() any { return new([256 << 10]byte) }}
@@ -91,12 +92,13 @@ func (t *table) compare(ctx context.Context, before content, known int64, f Info
 	}
 	earlier := f
 	earlier.Size = before.size
-	from, ok, err := t.reading.(growingReading).NewRows(ctx, t.content(t.exactFile(earlier)), t.content(t.exactFile(f)), known)
-	if err != nil || !ok {
+	growth, err := t.reading.(growingReading).NewRows(ctx, t.content(t.exactFile(earlier)), t.content(t.exactFile(f)), known)
+	if err != nil || !growth.Continues {
 		return d, err
 	}
 	d.again = false
-	d.from = from
+	d.from = growth.From
+	d.completes = growth.Completes
 	d.base = before
 	return d, nil
 }

@@ -19,6 +19,7 @@ type delivery struct {
 	base      content // what the targets have of the file
 	repeats   bool    // the targets may have some of the rows that are read
 	withdrawn bool    // nothing after all, see withdraw.go
+	completes bool    // the targets may have the row at from, cut off; this is not stored
 
 	absent  bool // no content was delivered under this path
 	partial bool // the targets may also have rows of a later content

@@ -67,6 +67,9 @@ func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split)
 	}
 	split.At, _ = unstamp(split.At)
 	f := t.fileOf(claim, info).counted(ctx, split.Bytes)
+	if isCheck := p.Claim == ""; isCheck && t.onlyNew && t.comparesContent && task.Dirty != nil {
+		task.Dirty = t.markingOpenLine(info, task.Dirty)
+	}
 	var r plugin.SplitReader
 	if t.archive == "" {
 		r, err = t.reading.Open(ctx, task, split, t.content(f), p.Range, t.body)

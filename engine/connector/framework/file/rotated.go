@@ -50,15 +50,16 @@ func (t *table) compareUnpacked(ctx context.Context, before content, d delivery,
 	if begins, err := beginsWith(ctx, text, before); err != nil || !begins {
 		return d, unlessPermanent(err)
 	}
-	from, ok, err := reading.NewRows(ctx, textStart{text, before.size}, text, 0)
-	if err != nil || !ok {
+	growth, err := reading.NewRows(ctx, textStart{text, before.size}, text, 0)
+	if err != nil || !growth.Continues {
 		return d, err
 	}
 	if _, d.digest, err = t.digests(ctx, f, 0); err != nil {
 		return d, err
 	}
 	d.again = false
-	d.from = from
+	d.from = growth.From
+	d.completes = growth.Completes
 	d.base = before
 	return d, nil
 }
