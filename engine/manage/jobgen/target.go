@@ -129,6 +129,9 @@ func (p Endpoint) openSink(ctx context.Context, table string) (plugin.Sink, erro
 		return nil, err
 	}
 	input := &record.Schema{Path: record.TablePath{Table: table}}
+	if p.URL != "" && table == p.Table { // a sink does not split the name of its input into a schema and a table
+		input.Path.Table = table[strings.LastIndexByte(table, '.')+1:]
+	}
 	return factory.New(ctx, unlogged, input.Freeze(), opts)
 }
 
