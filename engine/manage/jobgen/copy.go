@@ -322,6 +322,7 @@ func (c Copy) inferTarget(stored, described plugin.TargetInfo, printed bool) inf
 		target.Holds = func(t record.Type) bool { return t.Kind != record.Time || !t.Nanos() }
 	}
 	target.Untyped = !c.knowsTypes(stored)
+	target.Dated = c.datedByQuery(stored, described)
 	target.Queried = c.queryComputes
 	target.Keys = c.keys()
 	target.IgnoresCase = stored.IgnoresCase

@@ -73,7 +73,7 @@ func namingQuery(fields, columns []string) string {
 // storedSpellings returns for each table of a copy from files the names that the target has in another case, where that is unambiguous.
 func (c Copy) storedSpellings(tables []table) []chosenTable {
 	out := make([]chosenTable, len(tables))
-	if !c.From.hasFiles() || c.To.URL == "" || c.Query != "" || c.To.sets("field_ide") {
+	if !c.From.hasFiles() || c.To.URL == "" || c.To.sets("field_ide") {
 		return out
 	}
 	for i, t := range tables {
@@ -81,13 +81,21 @@ func (c Copy) storedSpellings(tables []table) []chosenTable {
 		if t.stored.IgnoresCase {
 			continue
 		}
-		var names []string
-		for _, column := range infer.Flatten(t.chosen.arriving(t.Source.Tables()[0].Columns), infer.Target{Existing: t.stored.Columns}) {
-			names = append(names, column.Name)
-		}
-		out[i].Rename = otherSpellings(names, t.storedColumns())
+		out[i].Rename = otherSpellings(c.arrivingNames(t), t.storedColumns())
 	}
 	return out
+}
+
+// arrivingNames returns the names of the columns that a table gives to a SQL target.
+func (c Copy) arrivingNames(t table) (names []string) {
+	columns := t.chosen.arriving(t.Source.Tables()[0].Columns)
+	if c.Query != "" {
+		return c.queriedNames(columns)
+	}
+	for _, column := range infer.Flatten(columns, infer.Target{Existing: t.stored.Columns}) {
+		names = append(names, column.Name)
+	}
+	return names
 }
 
 // otherSpellings maps names to the stored ones that differ only in case, unless either side has several spellings.
@@ -119,9 +127,17 @@ func renameSteps(tables []chosenTable) []*conf.Node {
 
 // knowsTypes reports whether each copy learns from the target in which types earlier ones have written the columns of the source.
 func (c Copy) knowsTypes(stored plugin.TargetInfo) bool {
-	if choice := c.onlyChoice(); c.Query != "" || len(choice.Include)+len(choice.Exclude)+len(choice.Rename) > 0 {
-		return false
-	}
+	return c.Query == "" && !c.selectsColumns() && c.storesTypes(stored)
+}
+
+// selectsColumns reports whether the user has included, excluded or renamed columns.
+func (c Copy) selectsColumns() bool {
+	choice := c.onlyChoice()
+	return len(choice.Include)+len(choice.Exclude)+len(choice.Rename) > 0
+}
+
+// storesTypes reports whether a copy can read the types of the target's columns.
+func (c Copy) storesTypes(stored plugin.TargetInfo) bool {
 	if c.To.hasFiles() {
 		k, _ := kindOf(c.To.Path, c.Format)
 		return slices.Contains([]string{"parquet", "orc", "avro"}, k.format)

@@ -34,6 +34,8 @@ type Target struct {
 	// Untyped indicates that nothing tells in which types earlier copies have written the columns. Values that releases up to 0.5.0
 	// read in another type, such as Jun 12 1998, then keep that type, so that a target never gets two spellings.
 	Untyped bool
+	// Dated reports whether the target is known to take dates or times for a column, in spite of Untyped. It may be nil.
+	Dated func(column string) bool
 	// Flat indicates that columns hold single values, so that lists are read as JSON text.
 	Flat bool
 	// Arrays exempts from Flat the lists whose elements are single values of one type.
@@ -246,7 +248,8 @@ func (d *declarer) declare(v *value, path, flat string, inFiles record.Type) rec
 		}
 	}
 	masked := d.Masked != nil && d.Masked(path, flat)
-	if guess.former != nil && (d.Untyped || masked || old != nil || d.isKey(flat)) {
+	isDated := guess.Kind.Temporal() && d.Dated != nil && d.Dated(path)
+	if guess.former != nil && ((d.Untyped && !isDated) || masked || old != nil || d.isKey(flat)) {
 		guess = *guess.former
 	}
 	switch {
