@@ -54,6 +54,11 @@ func (s *sink) declare(written record.Column) string {
 	return declared
 }
 
+// writesJSONArrays reports whether the files have arrays in the syntax of JSON.
+func (s *sink) writesJSONArrays() bool {
+	return s.types == json.Types || (s.format.Name() == "csv" && s.opts.String(delimited.NestedFormat.Key) == "JSON")
+}
+
 // reportLosses reports the columns whose values say less in the files than in the input.
 func (s *sink) reportLosses(task plugin.Task) {
 	if s.types == nil {
@@ -66,7 +71,7 @@ func (s *sink) reportLosses(task plugin.Task) {
 			}
 			continue
 		}
-		if s.types == json.Types && c.Sink == "" && c.Type.Kind == record.Array && c.Content == record.JSON {
+		if s.writesJSONArrays() && c.Sink == "" && c.Type.Kind == record.Array && c.Content == record.JSON {
 			task.ReportFor(s.schema.Table(), report.Difference{Code: report.TypePoorer, Origin: report.Predicted, Column: c.Name,
 				Cause:  "the JSON values in an array are stored as strings in a JSON array",
 				Remedy: "make the array one JSON value in the source's query, as to_jsonb does in PostgreSQL"})

@@ -21,7 +21,8 @@ func (s *sink) normalizedTexts() (out []alteration) {
 		declared, _ := s.declaredType(s.Info, i)
 		declared = strings.ToLower(declared)
 		isListOfTexts := in.Type.Kind == record.Array && in.Type.Elem.Kind == record.String && in.Content != record.JSON
-		if isListOfTexts && (declared == "json[]" || declared == "jsonb[]") && !s.keepsType(i, declared) {
+		isDeclaredAsTexts := isListOfTexts && s.Input.Catalog != "" // files and messages have JSON values in the same form
+		if isDeclaredAsTexts && (declared == "json[]" || declared == "jsonb[]") && !s.keepsType(i, declared) {
 			out = append(out, s.alteration(i, failing(hasOnlyDocuments), report.ValuesChanged,
 				"the strings of an array are parsed as JSON in this column, so some become numbers, booleans or null",
 				"make it a text[] column to keep them"))
