@@ -27,7 +27,7 @@ func (s *server) Overwriting(ctx context.Context, _ *warehouse.Sink, t *warehous
 		}
 		if stored.varies(expression) {
 			placesRow := slices.Contains(t.Merged, name) || slices.Contains(t.Placing, name) // a row with another value replaces nothing
-			if isAssignedOnce(expression) && !placesRow {
+			if isAssignedOnce(name, expression) && !placesRow {
 				o.Differs[name] = "isNotNull(" + s.Quote(name) + ")"
 			}
 			continue
@@ -42,13 +42,19 @@ func (s *server) Overwriting(ctx context.Context, _ *warehouse.Sink, t *warehous
 var (
 	textLiteral     = lazyregexp.New(`'(?:[^'\\]|\\.)*'`)
 	varyingFunction = lazyregexp.New(`(?i)^(now|today|yesterday|utc_?timestamp|current|generate|rand|hostName|dictGet|joinGet)\w*\($`)
-	momentaryCall   = lazyregexp.New(`(?i)\b(now|today|yesterday|utc_?timestamp|current|generate|rand|hostName)\w*\(`)
+	momentaryCall   = lazyregexp.New(`(?i)\b(now|today|yesterday|utc_?timestamp|current|hostName)\w*\(`)
+	randomCall      = lazyregexp.New(`(?i)\b(generate|rand)\w*\(`)
+	lastWriteName   = lazyregexp.New(`(?i)^(_*|last_?|dt_|date_)(updated?|modified|changed|loaded|synced|ingested|version)(_?(at|on|time|date|ts))?$`)
 )
 
-// isAssignedOnce reports whether a default that varies depends on the insert itself, as a time or a generated ID does. The server
-// computes the others from the row.
-func isAssignedOnce(expression string) bool {
-	return momentaryCall.MatchString(textLiteral.ReplaceAllString(expression, ""))
+// isAssignedOnce reports whether a default that varies is meant to stay with its row: a generated ID, or a time, unless the name of the
+// column says that it is the time of the last write. The server computes other defaults from the row.
+func isAssignedOnce(column, expression string) bool {
+	expression = textLiteral.ReplaceAllString(expression, "")
+	if randomCall.MatchString(expression) {
+		return true
+	}
+	return momentaryCall.MatchString(expression) && !lastWriteName.MatchString(column)
 }
 
 // varies reports whether a query cannot repeat a default, because that depends on the time, on chance or on a column that the query

@@ -14,9 +14,9 @@ import (
 func TestAnUpsertErasesNoValuesUnasked(t *testing.T) {
 	s := newSite(t)
 	s.sql(`CREATE TABLE own (id Int64, name String, empty Nullable(Int32), zero Array(String), state String DEFAULT 'now(',
-		loaded DateTime MATERIALIZED now(), short String DEFAULT left(name, 1), upper String MATERIALIZED upper(name), raw String EPHEMERAL,
+		loaded DateTime DEFAULT now(), short String DEFAULT left(name, 1), upper String MATERIALIZED upper(name), raw String EPHEMERAL,
 		size UInt64 DEFAULT length(raw)) ENGINE = ReplacingMergeTree ORDER BY id`,
-		"INSERT INTO own (id, name, raw) VALUES (1, 'old', 'abc')",
+		"INSERT INTO own (id, name, loaded, raw) VALUES (1, 'old', 0, 'abc')",
 		"CREATE TABLE plain (id Int64, name String, note String) ENGINE = MergeTree ORDER BY id SETTINGS "+window,
 		"INSERT INTO plain VALUES (1, 'old', 'kept')")
 	one := contract.Numbered(1, 1)
