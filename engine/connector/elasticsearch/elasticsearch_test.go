@@ -17,6 +17,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/seeds"
@@ -224,6 +225,15 @@ func (s server) existingIndexes(t *testing.T) {
 
 	sh.Must(s.put("/rolled-000001/_settings", `{"index.blocks.write":false}`))
 	sh.Must(change("-D 1 f"))
+	sh.Must(s.holds("rolled", `{"id":3,"name":"f"} {"id":4,"name":"e"}`))
+
+	// A job that an earlier release has run deletes no more than before.
+	deletes := sh.Job("", contract.Changes("-D 4 e"), s.block("index = rolled, primary_keys = [id]"))
+	sh.Use(testbed.At(t, "79a65160"))
+	sh.Must(sh.Run("run", deletes, "--name", "old"))
+	sh.Use(testbed.Failpoints(t))
+	sh.Must(sh.Run("run", deletes, "--name", "old"))
+	sh.Says("the alias has several indexes")
 	sh.Must(s.holds("rolled", `{"id":3,"name":"f"} {"id":4,"name":"e"}`))
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -56,13 +57,16 @@ var unreached = map[int]*report.Difference{
 // sender sends each change to the indexes that have its document.
 type sender struct {
 	*client
+	job   plugin.Job
 	plain map[string]bool // the names that cannot roll over
 	since time.Time       // when plain was emptied
 }
 
-// open is bulk.Sink.Open.
-func (c *client) open(context.Context, plugin.Task) (bulk.Sender, error) {
-	return &sender{client: c, plain: map[string]bool{}}, nil
+// opener returns bulk.Sink.Open.
+func (c *client) opener(job plugin.Job) func(context.Context, plugin.Task) (bulk.Sender, error) {
+	return func(context.Context, plugin.Task) (bulk.Sender, error) {
+		return &sender{client: c, job: job, plain: map[string]bool{}}, nil
+	}
 }
 
 func (*sender) Close() error { return nil }
@@ -159,12 +163,21 @@ func (s *sender) sendToOlder(ctx context.Context, alias string, byID map[string]
 	if err != nil {
 		return fmt.Errorf("search the older indexes of the alias: %w", err)
 	}
+	keepsOlder, err := s.job.Predates(ctx, release.KeptColumns) // an upgrade must not make a job delete more
+	if err != nil {
+		return err
+	}
 	for _, index := range older {
 		var changes []*bulk.Change
 		places := map[*bulk.Change]hit{}
 		for _, h := range found[index] {
-			changes = append(changes, byID[h.ID])
-			places[byID[h.ID]] = h
+			c := byID[h.ID]
+			if keepsOlder {
+				c.Differs = unreached[c.Shard]
+				continue
+			}
+			changes = append(changes, c)
+			places[c] = h
 		}
 		delete(found, index)
 		err := s.sendAs(ctx, changes, func(c *bulk.Change) []byte { return readdressed(c.Data, alias, places[c]) })

@@ -79,7 +79,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	s.target.idColumns = s.keys
 	s.Preparer = savemode.NewStaged(job, table, opts, s.target)
 	s.Sink = bulk.Sink{Server: c.hosts[0].Host, Name: s.target.name, MaxRows: int(opts.Int("max_batch_size")),
-		Bind: s.bind, Open: c.open}
+		Bind: s.bind, Open: c.opener(job)}
 	s.Begin = s.begin
 	s.target.aliased = func() bool { return s.MaySwap() && !s.Recreates() } // a streaming job cannot drop an alias
 	if opts.Given("max_retry_count") {

@@ -2,13 +2,9 @@ package bulk
 
 import (
 	"cmp"
-	"context"
-	"slices"
-	"time"
 
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
-	"seikan/engine/record"
 )
 
 var (
@@ -54,54 +50,4 @@ func (t tally) flush(task plugin.Task, tables []*Sink) {
 		task.Report(d)
 	}
 	clear(t)
-}
-
-// askMissesEvery limits how often a writer calls Facts.Misses for a table.
-const askMissesEvery = time.Minute
-
-// changeWatch is the state of a table whose sink has Facts.Misses.
-type changeWatch struct {
-	table   string
-	changed bool // rows were updated or deleted since asked
-	asked   time.Time
-}
-
-// watchChanges notes whether a batch changes records that the target already has.
-func (w *writer) watchChanges(table int, b *record.Batch) {
-	k := w.tables[table].keyed
-	isChange := func(kind record.RowKind) bool { return kind != record.Insert }
-	if k == nil || k.facts.Misses == nil || !slices.ContainsFunc(b.Kinds, isChange) {
-		return
-	}
-	watch := w.watches[table]
-	watch.table, watch.changed = b.Schema.Table(), true
-	w.watches[table] = watch
-}
-
-// reportMisses reports the tables whose changes may have missed their records.
-func (w *writer) reportMisses(ctx context.Context, final bool) {
-	for table, watch := range w.watches {
-		if asks := watch.due() || (final && watch.changed); !asks {
-			continue
-		}
-		w.watches[table] = changeWatch{asked: time.Now()}
-		if d := w.tables[table].keyed.facts.Misses(ctx); d != nil {
-			d.Table = watch.table
-			w.task.Report(*d)
-		}
-	}
-}
-
-func (c changeWatch) due() bool { return c.changed && time.Since(c.asked) >= askMissesEvery }
-
-var _ plugin.DeferringWriter = (*writer)(nil)
-
-// PrepareDue asks an idle pipeline for a checkpoint, at which the last changes are checked for misses.
-func (w *writer) PrepareDue() bool {
-	for _, watch := range w.watches {
-		if watch.due() {
-			return true
-		}
-	}
-	return false
 }

@@ -49,8 +49,6 @@ type Facts struct {
 	BeforePass func(ctx context.Context, task plugin.Task) error
 	// Swap applies an action by means of a staging target, and reports whether it has. It may be repeated, and may be nil.
 	Swap func(ctx context.Context, task plugin.Task, action record.TableAction) (bool, error)
-	// Misses returns why updates and deletes may miss their records at present, or nil. It may be nil.
-	Misses func(ctx context.Context) *report.Difference
 }
 
 // ExclusiveOption allows a sink to delete what it has not written. Without it, env.mirror deletes only by key, because

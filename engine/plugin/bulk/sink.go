@@ -147,7 +147,6 @@ func (j *joined) Writer(ctx context.Context, task plugin.Task, _ [][]plugin.Stat
 		begun:       make([]bool, len(j.tables)),
 		differences: tally{},
 		passes:      map[int]*pass{},
-		watches:     map[int]changeWatch{},
 	}
 	w.ctx, w.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	return w, nil

@@ -67,9 +67,8 @@ type writer struct {
 	cancel context.CancelFunc
 
 	differences tally
-	watches     map[int]changeWatch // by table
-	passes      map[int]*pass       // by table
-	unrecorded  int                 // pending digests of all passes
+	passes      map[int]*pass // by table
+	unrecorded  int           // pending digests of all passes
 
 	filling  request
 	byKey    fold.Latest[string, int] // index in filling.changes
@@ -107,7 +106,6 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 	if err != nil {
 		return err
 	}
-	w.watchChanges(table, b)
 	defer w.differences.flush(w.task, w.tables)
 	defer func() { w.scratch = reusable(w.scratch) }()
 	for row := range b.Rows() {
@@ -363,7 +361,6 @@ func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.
 	if err := w.drain(ctx); err != nil {
 		return nil, err
 	}
-	w.reportMisses(ctx, barrier.Kind.Final() || barrier.Hold)
 	return make([]plugin.Prepared, len(w.tables)), w.storeKeys(ctx)
 }
 
