@@ -44,8 +44,8 @@ func (s *sink) chooseModesBesideQuery(ctx context.Context, job plugin.Job, opts 
 	if !s.runsCustomSQL() || hasRun || s.customSQLOnlyAdds() || hasChosenOwnForms(job) {
 		return nil
 	}
-	return opts.Problem("custom_sql", "", "custom_sql may delete rows, and SeaTunnel does not run it beside a query; "+
-		"in env, set compatibility = seatunnel to skip it, or compatibility = seikan to run it")
+	return opts.Problem("custom_sql", "", "data_save_mode = CUSTOM_PROCESSING runs custom_sql, which may delete rows, and SeaTunnel does not "+
+		"run it beside a query; in env, set compatibility = seatunnel to skip it, or compatibility = seikan to run it")
 }
 
 // modeForTable returns a save mode that needs a table, with its option, or "".
