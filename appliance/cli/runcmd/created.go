@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/appliance/cli/terminal"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -63,8 +64,8 @@ func findMissingTables(ctx context.Context, p *plan.Plan) (m missingTables) {
 }
 
 // created returns a line for each of the tables that exists now. A sink that recreates its table does not describe it, so
-// that one is listed only if the run has finished.
-func (m missingTables) created(ctx context.Context, finished bool) (lines []string) {
+// that one is listed only if the run has finished. stored may be nil.
+func (m missingTables) created(ctx context.Context, finished bool, stored *report.Report) (lines []string) {
 	ctx, cancel := context.WithTimeout(ctx, inspectWithin)
 	defer cancel()
 	for _, t := range m.tables {
@@ -72,13 +73,25 @@ func (m missingTables) created(ctx context.Context, finished bool) (lines []stri
 		if err != nil {
 			m.unexamined++
 		} else if info.Columns != nil || finished {
-			lines = append(lines, fmt.Sprintf("Created table %s (%s)", terminal.Printable(t.name), columnList(t.input, info.Columns)))
+			line := fmt.Sprintf("Created table %s (%s)", terminal.Printable(t.name), columnList(t.input, info.Columns))
+			lines = append(lines, line+t.omissions(stored))
 		}
 	}
 	if len(lines) > 0 && m.unexamined > 0 {
 		lines = append(lines, fmt.Sprintf("(%s not shown)", terminal.Counted(m.unexamined, "more table")))
 	}
 	return lines
+}
+
+// omissions returns the end of the line for a table that lacks definitions of which the run does not warn, or "".
+func (t missingTable) omissions(stored *report.Report) string {
+	isOmission := func(d report.Difference) bool {
+		return d.Code == report.ObjectOmitted && d.Origin == report.Chosen && d.Table == t.input.Table()
+	}
+	if stored == nil || !slices.ContainsFunc(stored.Notes, isOmission) {
+		return ""
+	}
+	return ", without the defaults and constraints of the source"
 }
 
 // columnList lists the columns of a table with the target's own types, or only the names if the target has not described all.

@@ -165,7 +165,7 @@ func (o *TextOutput) begin(ctx context.Context, t *terminal.Terminal, r Request,
 
 // report prints the created tables and the report of a job that has ended, and notes the facts for the last line.
 func (o *TextOutput) report(ctx context.Context, t *terminal.Terminal, r Request, l connect.JobStore, j state.Job, stored *report.Report) {
-	created := o.missing.created(ctx, j.Status == state.Finished)
+	created := o.missing.created(ctx, j.Status == state.Finished, stored)
 	if !o.Redirected && !o.OneFile {
 		created = append(created, createdFiles(o.files)...)
 	}

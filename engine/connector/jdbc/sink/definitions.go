@@ -221,7 +221,12 @@ func (s *sink) reportDefaults(task plugin.Task) {
 	if dialect.IsBridged(source.Dialect()) || dialect.IsBridged(s.Dialect) {
 		d.Remedy = "create the table with them before the job"
 	}
-	s.block.warnedOfDefaults.Do(func() { d.Log(task.Log) })
+	s.block.warnedOfDefaults.Do(func() {
+		d.Log(task.Log)
+		if d.Origin == report.Chosen && !s.plainTables && !task.DryRun {
+			report.LogStep(task.Log, d.Cause, "table", d.Table)
+		}
+	})
 	if !s.plainTables {
 		task.Differences.Add(d)
 	}
