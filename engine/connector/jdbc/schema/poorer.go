@@ -108,8 +108,11 @@ func (s *Table) loss(c record.Column, declared string) (report.Difference, bool)
 		d.Remedy = "if the values have fewer digits, create the table with a DECIMAL column" + declareYourself
 	case dialect.IsBridged(s.Dialect) && s.hasOtherLocalForm(c): // without a mark, the column gets the source's local times
 	case c.Type.Kind == record.TimestampTZ && s.InUTC && keepsInstantsInUTC(types, declared):
+		if s.NativeTypes { // the column has the times of UTC, so no instant is lost
+			d.Origin = report.Chosen
+			break
+		}
 		d = d.Advise("set env.types = native to accept local times in UTC; %s", d.RemedyParts.In(d.Remedy))
-		return d, !s.NativeTypes
 	}
 	return d, true
 }

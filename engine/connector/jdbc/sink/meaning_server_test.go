@@ -128,7 +128,9 @@ func TestNativeTypesBetweenPostgreSQLAndMySQL(t *testing.T) {
 		"INSERT INTO t VALUES ('"+firstUUID+`', '{"n": 12345678901234567890.12}', '2040-03-01 02:00:00.123456+08')`)
 	mysql := jdbctest.MySQLDB(t, "mysql")
 	for _, writing := range []string{generated, generated + "schema_save_mode = RECREATE_SCHEMA"} {
-		wantPoorer(t, jobDifferences(t, typedJob(t, true), from, wholeTable, mysql, writing))
+		found := jobDifferences(t, typedJob(t, true), from, wholeTable, mysql, writing)
+		wantPoorer(t, found, "at")
+		wantPoorer(t, report.Failures(found)) // a note, because the column has the times of UTC
 		wantTypes(t, mysql, "char(36) json datetime(6)")
 		jdbctest.WantRows(t, jdbctest.Rows(t, mysql, "SELECT doc->>'$.n', CAST(at AS CHAR) FROM t"),
 			"12345678901234567890.12|2040-02-29 18:00:00.123456")
