@@ -70,7 +70,7 @@ func TestACutoverNeedsAReplicaThatHasCaughtUp(t *testing.T) {
 			replica.run("STOP REPLICA; " + strings.Replace(fmt.Sprintf(c.delay, 0), "0.2", "3600", 1) + "; START REPLICA")
 			primary.run(`CREATE DATABASE logs; CREATE TABLE logs.l (n int); SET GLOBAL event_scheduler = ON;
 				CREATE EVENT logs.e ON SCHEDULE EVERY 1 SECOND DO INSERT INTO logs.l VALUES (1)`)
-			seikan(t, state, 0, args...)
+			contains(t, seikan(t, state, 0, append(args, "--strict")...), "the open transactions of its primary")
 			target.expect("SELECT id FROM orders ORDER BY id", "1, 2")
 
 			out := seikan(t, t.TempDir(), 0, "copy", asReader(primary.url), newDatabase(t, "sqlite", "").url, "--follow", "--cutover")

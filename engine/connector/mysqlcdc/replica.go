@@ -13,6 +13,7 @@ import (
 
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/report"
 )
 
 // The log of a replica ends where it has stopped applying, which says nothing about its primary. The job does not connect to the
@@ -90,12 +91,37 @@ func (w *catchUp) reached(now channel, waited time.Duration) (bool, error) {
 		"check their connection, and give the replica a heartbeat period of at most 30 seconds")
 }
 
+// The differences of a cutover from a server that others write to.
+var (
+	uncheckedPrimary = cdc.Unchecked(
+		"the source is a replica, so the cutover sees neither the open transactions of its primary nor changes that are over 30 seconds on their way",
+		compareWithWritten)
+	uncheckedNodes = cdc.Unchecked(
+		"the source is one node of a cluster, so the cutover does not see the open transactions of the others",
+		compareWithWritten)
+)
+
+const compareWithWritten = "before you switch, end the sessions of your application, and run seikan verify against the server that it has written to"
+
 // AwaitPrimary implements cdc.Replica.
-func (db *database) AwaitPrimary(ctx context.Context, confirm bool) error {
-	if err := db.awaitChannels(ctx, confirm); err != nil || db.variables["wsrep_on"] != "ON" {
+func (db *database) AwaitPrimary(ctx context.Context, confirm bool, to report.Reporter) error {
+	isReplica, err := db.awaitChannels(ctx, confirm)
+	if err != nil {
 		return advice.AboutSetup(err)
 	}
-	return advice.AboutSetup(db.awaitGalera(ctx))
+	if isReplica {
+		to(uncheckedPrimary)
+	}
+	othersWrite := db.variables["wsrep_on"] == "ON"
+	if othersWrite {
+		err = db.awaitGalera(ctx)
+	} else if !db.mariadb {
+		othersWrite, err = db.awaitGroup(ctx)
+	}
+	if err == nil && othersWrite {
+		to(uncheckedNodes)
+	}
+	return advice.AboutSetup(err)
 }
 
 // awaitGalera returns when a node has applied all that the others have committed, for which a read waits with wsrep_sync_wait.
@@ -114,7 +140,7 @@ func (db *database) awaitGalera(ctx context.Context) error {
 	})
 }
 
-func (db *database) awaitChannels(ctx context.Context, confirm bool) error {
+func (db *database) awaitChannels(ctx context.Context, confirm bool) (isReplica bool, _ error) {
 	began := time.Now()
 	waits := map[string]*catchUp{}
 	done := map[string]bool{}
@@ -122,7 +148,7 @@ func (db *database) awaitChannels(ctx context.Context, confirm bool) error {
 	for round := 0; ; round++ {
 		channels, err := db.channels(ctx)
 		if err != nil {
-			return err
+			return false, err
 		}
 		pending := false
 		for _, c := range channels {
@@ -134,24 +160,24 @@ func (db *database) awaitChannels(ctx context.Context, confirm bool) error {
 				waits[c.name] = &catchUp{last: c, isHeard: !confirm, goal: c.received}
 			}
 			if done[c.name], err = waits[c.name].reached(c, time.Since(began)); err != nil {
-				return err
+				return false, err
 			}
 			pending = pending || !done[c.name]
 		}
 		if !pending {
-			return nil
+			return len(channels) > 0, nil
 		}
 		if round == 0 && db.log != nil {
 			db.log.Info("the source is a replica; waiting until it has all changes of its primary")
 		}
 		if round == 0 && confirm {
 			if news, err = db.watchNewChanges(ctx); err != nil {
-				return err
+				return false, err
 			}
 			defer news.in.dump.Close()
 		}
 		if err := news.await(ctx, replicaPoll); err != nil {
-			return err
+			return false, err
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	driver "github.com/go-sql-driver/mysql"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
 
@@ -23,7 +24,7 @@ var _ cdc.TransactionLister = (*database)(nil)
 var lockConflicts = []uint16{1205, 1213, 3572}
 
 // UncommittedWrites implements cdc.TransactionLister. A row that was only selected for an update counts too.
-func (db *database) UncommittedWrites(ctx context.Context, tables []*record.Schema) (written []string, err error) {
+func (db *database) UncommittedWrites(ctx context.Context, tables []*record.Schema, _ report.Reporter) (written []string, err error) {
 	err = db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		if hasNoOpenWrites(ctx, conn) {
 			return nil

@@ -94,17 +94,22 @@ func TestAnOpenTransactionIsALaterWrite(t *testing.T) {
 
 func TestATableThatIsBeingCreatedStopsTheCutoverOfAPattern(t *testing.T) {
 	everywhere(t, func(t *testing.T, s *server) {
-		s.exec("CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t VALUES (1)", "CREATE TEMP TABLE first (id int)")
-		r := cdctest.StartCutover(t, "Postgres-CDC", s.block(`table-pattern = ".*"`), nil)
+		s.exec("CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t VALUES (1)", "CREATE SCHEMA stage")
+		r := cdctest.StartCutover(t, "Postgres-CDC", s.block(`table-pattern = ".*", table-exclude-pattern = ".*[.]stage[.].*"`), nil)
 		r.Rows(1)
 		wantWrites(t, r, "without a write", nil)
-		s.exec("BEGIN; CREATE TEMP TABLE second (id int PRIMARY KEY)")
-		wantWrites(t, r, "with a temporary table", nil)
+		s.exec("BEGIN; CREATE TEMP TABLE first (id serial PRIMARY KEY, note text)")
+		wantWrites(t, r, "with the first temporary table", nil)
+		s.exec("COMMIT; BEGIN; CREATE TEMP TABLE second (id int PRIMARY KEY); CREATE TABLE stage.other (id int)")
+		wantWrites(t, r, "with a temporary and an excluded table", nil)
 		s.exec("CREATE TABLE late (id int PRIMARY KEY); INSERT INTO late VALUES (1)")
 		_, err := r.TryLaterWrites()
 		s.exec("COMMIT")
 		cdctest.WantError(t, err, "is creating a table")
 		wantWrites(t, r, "after the commit", map[string]int64{s.name + ".public.late": 0})
+		run(t, s.connect(s.name), "BEGIN; CREATE SCHEMA fresh; CREATE TABLE fresh.t (id int PRIMARY KEY)")
+		_, err = r.TryLaterWrites()
+		cdctest.WantError(t, err, "is creating a table")
 		r.Stop()
 	})
 }

@@ -26,6 +26,7 @@ type database struct {
 	mirror           bool // the job must see every row and every change
 	followsKeyless   bool // see cdc.FollowsKeyless
 	reading          reading
+	selection        selection
 	rowLimit         plugin.RowLimit
 	slot             string
 	keepsSlotContent bool // the job wants what the slot has, although another job has left it

@@ -55,6 +55,7 @@ func newDatabase(job plugin.Job, opts *option.Values) (*database, jdbcsource.Cap
 	}
 	db := &database{conn: c, job: job.ID, user: o.User, mirror: job.Mirror, slot: opts.String("slot.name"), log: job.Log, keepsSlotContent: opts.String("startup.mode") == earliest}
 	db.rowLimit = job.RowLimit
+	db.selection = selection{opts.String("table-pattern"), opts.String("table-exclude-pattern"), opts.List("schema-name")}
 	db.publication = publication{name: db.slot, own: true}
 	db.needsSlot = opts.String("startup.mode") == committed
 	isHandedOver := job.Pipeline > 0 && job.Pipeline <= len(job.HandedOver)

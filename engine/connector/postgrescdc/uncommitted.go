@@ -4,11 +4,9 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
-	"time"
 
 	"seikan/engine/connector/framework/cdc"
-	"seikan/engine/foundation/advice"
-	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
 
@@ -20,7 +18,7 @@ var (
 // UncommittedWrites implements cdc.TransactionLister. Any user can read pg_locks, which also has prepared transactions. A
 // transaction gets its ID when it first changes a row. ATTACH PARTITION takes the same lock as autovacuum, which skips partitioned tables.
 // TRUNCATE and ALTER TABLE take the lock with which autovacuum, the only process without a user, shortens a file.
-func (db *database) UncommittedWrites(ctx context.Context, tables []*record.Schema) (written []string, _ error) {
+func (db *database) UncommittedWrites(ctx context.Context, tables []*record.Schema, _ report.Reporter) (written []string, _ error) {
 	const ask = `WITH locks AS (SELECT * FROM pg_locks),
   changed AS (SELECT relation FROM locks
     WHERE (mode = 'RowExclusiveLock' OR mode = 'ShareUpdateExclusiveLock' AND relation IN (SELECT partrelid FROM pg_partitioned_table)
@@ -48,25 +46,4 @@ WHERE to_regclass(w.name) IN (SELECT relation::regclass FROM changed UNION SELEC
 		written = append(written, tables[i].Table())
 	}
 	return written, nil
-}
-
-// AwaitCreations implements cdc.CreationLister. Such a transaction has locked a relation that the catalog does not show yet, and the
-// schema for it.
-func (db *database) AwaitCreations(ctx context.Context) error {
-	const ask = `WITH locks AS (SELECT * FROM pg_locks WHERE database = (SELECT oid FROM pg_database WHERE datname = current_database()))
-SELECT count(*) > 0, coalesce(min(pid), 0) FROM locks
-WHERE locktype = 'relation' AND mode = 'AccessExclusiveLock' AND NOT EXISTS (SELECT FROM pg_class WHERE oid = relation)
-  AND virtualtransaction IN (SELECT virtualtransaction FROM locks
-    WHERE classid = 'pg_namespace'::regclass AND objid NOT IN (SELECT oid FROM pg_namespace WHERE nspname ~ '^pg_'))`
-	policy := retry.Policy{First: 100 * time.Millisecond, Max: 100 * time.Millisecond, Within: 2 * time.Second}
-	return db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		return policy.While(ctx, func() (isCreating bool, _ error) {
-			var process int
-			if err := conn.QueryRowContext(ctx, ask).Scan(&isCreating, &process); err != nil || !isCreating {
-				return false, db.conn.Failed(err, ask)
-			}
-			return true, advice.AboutSetup(advice.Errorf("an open transaction of process %d is creating a table, which the copy would lack; "+
-				"commit it or roll it back", process))
-		})
-	})
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -13,19 +14,27 @@ import (
 type Replica interface {
 	// AwaitPrimary returns when the server has applied all that it has received, or at once if it is no replica. With confirm, the
 	// primary must also show that it has sent all that preceded the call. The error says why that takes too long or cannot happen.
-	AwaitPrimary(ctx context.Context, confirm bool) error
+	// to gets the result of Unchecked if other servers may have writes that this one does not show.
+	AwaitPrimary(ctx context.Context, confirm bool, to report.Reporter) error
 }
 
 // TransactionLister is a Database that can tell what its open transactions have written, which its log shows only at their commit.
 type TransactionLister interface {
-	// UncommittedWrites returns the names of those tables that an open transaction has changed.
-	UncommittedWrites(ctx context.Context, tables []*record.Schema) ([]string, error)
+	// UncommittedWrites returns the names of those tables that an open transaction has changed. to gets the result of Unchecked
+	// if the server does not tell.
+	UncommittedWrites(ctx context.Context, tables []*record.Schema, to report.Reporter) ([]string, error)
 }
 
 // CreationLister is a Database whose transactions can create tables, which its catalog shows only at their commit.
 type CreationLister interface {
-	// AwaitCreations returns when no open transaction is creating a table. It fails if that takes more than a moment.
-	AwaitCreations(ctx context.Context) error
+	// AwaitCreations returns when no open transaction is creating a table that the job may have to copy besides the known ones. It fails
+	// if that takes more than a moment.
+	AwaitCreations(ctx context.Context, known []string) error
+}
+
+// Unchecked returns the difference for writes that a cutover cannot rule out. There may be none, so it passes a strict cutover.
+func Unchecked(cause, remedy string) report.Difference {
+	return report.Difference{Code: report.ReadIncomplete, Strict: report.PassesStrict, Cause: cause, Remedy: remedy}
 }
 
 // LaterWrites implements plugin.ChangeEnumerator. It reads the log from where the next section begins, and confirms nothing.
@@ -34,7 +43,7 @@ func (e *enumerator) LaterWrites(ctx context.Context) (writes map[string]int64, 
 		return nil, errors.New("the source has not caught up")
 	}
 	if replica, ok := e.source.db.(Replica); ok {
-		if err := replica.AwaitPrimary(ctx, !e.confirmed); err != nil {
+		if err := replica.AwaitPrimary(ctx, !e.confirmed, e.task.Report); err != nil {
 			return nil, err
 		}
 		e.confirmed = true // it may take a whole heartbeat period, and the writers were stopped before the cutover
@@ -42,14 +51,14 @@ func (e *enumerator) LaterWrites(ctx context.Context) (writes map[string]int64, 
 	if writes, err = e.writtenTables(ctx); err != nil || e.source.pattern == nil {
 		return writes, err
 	}
-	if lister, ok := e.source.db.(CreationLister); ok {
-		if err := lister.AwaitCreations(ctx); err != nil {
-			return nil, err
-		}
-	}
 	var known []string
 	for _, t := range e.source.capture.Tables() {
 		known = append(known, t.Table())
+	}
+	if lister, ok := e.source.db.(CreationLister); ok {
+		if err := lister.AwaitCreations(ctx, known); err != nil {
+			return nil, err
+		}
 	}
 	added, gone, err := e.source.pattern.changes(ctx, known, e.task.Report)
 	for _, table := range slices.Concat(added, gone) {
@@ -65,7 +74,7 @@ func (e *enumerator) writtenTables(ctx context.Context) (map[string]int64, error
 	if !ok {
 		return e.loggedWrites(ctx)
 	}
-	uncommitted, err := lister.UncommittedWrites(ctx, e.Next.Tables)
+	uncommitted, err := lister.UncommittedWrites(ctx, e.Next.Tables, e.task.Report)
 	if err != nil {
 		return nil, err
 	}

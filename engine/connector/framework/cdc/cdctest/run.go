@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/appliance/testbed/wait"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
@@ -28,6 +29,8 @@ type Run struct {
 	Outdated bool
 	// CaughtUp indicates that the source has paused for its cutover.
 	CaughtUp bool
+	// Differences has what the source has reported.
+	Differences *report.Set
 
 	t          testing.TB
 	enumerator plugin.Enumerator
@@ -97,7 +100,7 @@ func start(t testing.TB, job plugin.Job, task plugin.Task, name, block string, f
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &Run{Source: source, t: t}
+	r := &Run{Source: source, Differences: task.Differences, t: t}
 	task.ExactlyOnce = true
 	var state *plugin.State
 	if from != nil {
