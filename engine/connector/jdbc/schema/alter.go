@@ -18,22 +18,27 @@ type Transact func(ctx context.Context, do func(context.Context) error) error
 // Alter applies column changes to the table, in one transaction if DDL is transactional. It skips the changes that the
 // table has, and succeeds if another writer applies them at the same time.
 func (s *Table) Alter(ctx context.Context, conn *sql.Conn, transact Transact, changes []record.ColumnChange) error {
+	defaults, err := s.ownDefaults(ctx, conn, changes)
+	if err != nil {
+		return err
+	}
 	if !s.Dialect.Traits().TransactionalDDL {
 		for one := range slices.Chunk(changes, 1) {
-			if err := s.applyChanges(ctx, conn, one); err != nil && !s.hasChanges(ctx, conn, one) {
+			if err := s.applyChanges(ctx, conn, one, defaults); err != nil && !s.hasChanges(ctx, conn, one) {
 				return err
 			}
 		}
 		return nil
 	}
-	err := transact(ctx, func(ctx context.Context) error { return s.applyChanges(ctx, conn, changes) })
+	err = transact(ctx, func(ctx context.Context) error { return s.applyChanges(ctx, conn, changes, defaults) })
 	if err != nil && s.hasChanges(ctx, conn, changes) {
 		return nil
 	}
 	return err
 }
 
-func (s *Table) applyChanges(ctx context.Context, conn *sql.Conn, changes []record.ColumnChange) error {
+// applyChanges takes the result of ownDefaults.
+func (s *Table) applyChanges(ctx context.Context, conn *sql.Conn, changes []record.ColumnChange, defaults map[string]string) error {
 	for _, c := range changes {
 		statements, err := s.PendingAlterations(ctx, conn, c)
 		if err != nil {
@@ -41,6 +46,11 @@ func (s *Table) applyChanges(ctx context.Context, conn *sql.Conn, changes []reco
 		}
 		for _, statement := range statements {
 			if err := dialect.ExecAll(ctx, conn, s.Dialect, statement); err != nil {
+				return err
+			}
+		}
+		if clause := defaults[c.Column.Name]; clause != "" && len(statements) > 0 {
+			if err := s.restoreDefault(ctx, conn, c.Column, clause); err != nil {
 				return err
 			}
 		}

@@ -103,7 +103,8 @@ func (s *Table) RecordAltered(ctx context.Context, conn *sql.Conn, changes []rec
 		}
 		getsSourceDefault := d.Abilities().Redefiner != nil && c.Column.Default != nil && !s.keepsDefault(c.Column)
 		for _, clause := range defined.Tables[0].Clauses {
-			if clause.Column == column && (isAdded || (getsSourceDefault && clause.Kind == dialect.Default)) {
+			isRestored := s.former[c.Column.Name].retyped && !isDefaultOf(c.Column, clause.Native) // see restoreDefault
+			if clause.Column == column && (isAdded || (getsSourceDefault && clause.Kind == dialect.Default && !isRestored)) {
 				entries = append(entries, clauseEntries(table, column, clause.Kind, clause.Native)...)
 			}
 		}
