@@ -178,6 +178,7 @@ func copyDefinition(file *job.File) []byte {
 			source.Remove(jobgen.MixedTypesKey) // the checkpoint has the columns
 			source.Remove(jobgen.JSONFieldsKey)
 			source.Remove(jobgen.GeneratedKey)
+			source.Remove(jobgen.GeneratedExceptKey)
 			source.SortFields()
 		}
 	}

@@ -182,7 +182,7 @@ func (f *followRun) KeepChoices(ctx context.Context, r *runcmd.LocalRun, id stri
 		return err
 	}
 	d := f.database
-	d.Generated = jobgen.CopiesGenerated(before.Root)
+	d.KeepGenerated(before.Root)
 	// The run has begun without --replace, or release 0.4.0 has emptied its tables first.
 	if mode := before.Root.Get("sink").Value.Items[0].Get(dataSaveMode); replacesTables && mode != nil {
 		d.Replace = mode.Value.Text == savemode.DropData

@@ -157,7 +157,7 @@ func (s *session) entries(ctx context.Context, tables []*record.Schema) (out []*
 			e.adaptable = s.db.followsKeyless && !isNamed
 			// Without mirror, the logged partitions of a table are followed.
 			e.defersUnlogged = s.db.followsKeyless && s.db.reading.whole && (e.Kind == "r" || s.db.mirror)
-			e.copiesGenerated = s.db.reading.generated
+			e.copiesGenerated = !s.db.reading.skipsGenerated(tables[len(out)].Path)
 			for _, a := range e.Attributes {
 				types[typeID{a.Type, a.Modifier}] = nil
 			}

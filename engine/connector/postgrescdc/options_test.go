@@ -63,6 +63,15 @@ func TestOptions(t *testing.T) {
 			own.exec("INSERT INTO t VALUES (2); DELETE FROM t")
 			same(t, "a row that the table no longer has", r.Rows(3)[:1], "+I|2|4")
 		},
+		"generated-columns-except": func(t *testing.T) {
+			own := newServer(t, "postgres", "CREATE TABLE t (id int PRIMARY KEY, twice int GENERATED ALWAYS AS (id * 2) STORED)",
+				"INSERT INTO t VALUES (1)")
+			r := own.follow(one+`, generated-columns = copy, generated-columns-except = ["`+own.name+`.public.t"]`, nil)
+			defer r.Stop()
+			same(t, "the snapshot", r.Rows(1), "+I|1")
+			own.exec("INSERT INTO t VALUES (2)")
+			same(t, "a change", r.Rows(1), "+I|2")
+		},
 		"base-url":           refused([]string{"does not exist"}, one, url, url+"_none"),
 		"username":           refused([]string{"nobody"}, one, "username = "+s.user, "username = nobody"),
 		"password":           refused([]string{"password authentication failed"}, one, s.password, "wrong"),

@@ -93,7 +93,10 @@ func newSnapshot(ctx context.Context, job plugin.Job, opts *option.Values) (plug
 	if err != nil {
 		return nil, err
 	}
-	o.Unlogged = opts.Given(generatedColumns) && opts.String(generatedColumns) == skipGenerated
+	o.Unlogged = reading{
+		generated: !opts.Given(generatedColumns) || opts.String(generatedColumns) == copyGenerated,
+		except:    opts.List(withoutGenerated),
+	}.skipsGenerated
 	list := func(ctx context.Context) ([]cdc.CapturedTable, error) { return db.chooseTables(ctx, opts) }
 	return relational.NewSnapshot(ctx, job, opts, db.conn, o, list)
 }
@@ -126,7 +129,7 @@ func newConfig(ctx context.Context, job plugin.Job, opts *option.Values) (*cdc.C
 		db.reading.widen = c.Widening(job)
 	}
 	o.Widen = db.reading.widen
-	o.Unlogged = !db.reading.generated
+	o.Unlogged = db.reading.skipsGenerated
 	o.OwnRows = job.Mirror
 	capture, pattern, err := relational.NewCapture(ctx, job, opts, c, o, cdc.Catalog{
 		List: func(ctx context.Context) ([]cdc.CapturedTable, error) { return db.chooseTables(ctx, opts) },

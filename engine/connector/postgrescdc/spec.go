@@ -27,9 +27,10 @@ const (
 // disabled is the value of publication.autocreate.mode for publications that somebody else manages.
 const disabled = "disabled"
 
-// The option for generated columns, and its values.
+// The options for generated columns, and the values of the first.
 const (
 	generatedColumns = "generated-columns"
+	withoutGenerated = "generated-columns-except"
 	skipGenerated    = "skip"
 	copyGenerated    = "copy"
 )
@@ -63,6 +64,8 @@ func spec() *option.Spec {
 			Choices: []string{skipGenerated, copyGenerated}, Default: skipGenerated,
 			Doc: "What to do with generated columns, which the log lacks. `copy` gets their values from the server. " +
 				"A job that began before this option existed skips them until it starts over."},
+		{Key: withoutGenerated, Group: option.Reading, Since: "0.6.0", Type: option.List,
+			Doc: "Tables whose generated columns are skipped despite `generated-columns = copy`, with their database and schema."},
 		{Key: "decoding.plugin.name", Group: option.Reading, Default: "pgoutput", Doc: "Output plugin of the server.", NoEffect: "every server has pgoutput, which is always used."},
 		{Key: "require-replica-identity-full", Group: option.Reading, Type: option.Any, NoEffect: "the plan checks whether the job needs old rows."},
 		{Key: "server-time-zone", Group: option.Reading, Doc: "Time zone of the server.", NoEffect: "times are read as they are, with their time zone."},

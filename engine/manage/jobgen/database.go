@@ -33,6 +33,7 @@ type Database struct {
 	Follow          bool          // keep the target in sync afterwards
 	Keyless         bool          // with Follow, also the tables without a primary key
 	Generated       bool          // with Follow, also the generated columns that the log lacks
+	GeneratedExcept []string      // the tables to which Generated does not apply
 	Grows           bool          // with Follow, the columns of collections follow their documents
 	Confirmed       bool          // see plugin.WriteRequest
 	Snapshot        bool          // read one snapshot if that takes no lock

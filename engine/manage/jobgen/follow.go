@@ -106,6 +106,9 @@ func (d Database) followTree() (*conf.Node, error) {
 	if d.copiesGenerated() {
 		source.Put(GeneratedKey, conf.TextAt(conf.Pos{}, copyGenerated))
 	}
+	if d.copiesGenerated() && d.GeneratedExcept != nil {
+		source.Put(GeneratedExceptKey, d.GeneratedExcept)
+	}
 	d.addKeys(source)
 	d.From.setPassword(source)
 	if d.Slot() != "" {

@@ -12,14 +12,22 @@ import (
 	"seikan/engine/record/schemaconf"
 )
 
-// GeneratedKey is the option by which Postgres-CDC copies generated columns.
-const GeneratedKey = "generated-columns"
+// The options by which Postgres-CDC copies generated columns, and skips those of some tables.
+const (
+	GeneratedKey       = "generated-columns"
+	GeneratedExceptKey = "generated-columns-except"
+)
 
 const copyGenerated = "copy"
 
-// CopiesGenerated reports whether the job file of a Database asks for generated columns.
-func CopiesGenerated(root *conf.Node) bool {
-	return strings.EqualFold(textOf(root.Get("source").Value.Items[0], GeneratedKey), copyGenerated)
+// KeepGenerated takes the choice of generated columns from the job file of an earlier run.
+func (d *Database) KeepGenerated(root *conf.Node) {
+	source := root.Get("source").Value.Items[0]
+	d.Generated = strings.EqualFold(textOf(source, GeneratedKey), copyGenerated)
+	d.GeneratedExcept = nil
+	for _, table := range itemsOf(source, GeneratedExceptKey) {
+		d.GeneratedExcept = append(d.GeneratedExcept, table.Text)
+	}
 }
 
 // copiesGenerated reports whether the job gets GeneratedKey. A PostgreSQL target generates the values itself.
@@ -32,7 +40,7 @@ func (p Endpoint) isPostgreSQL() bool {
 	return server != nil && server.Product == jdbcurl.PostgreSQL
 }
 
-// omitGenerated clears Generated if an existing table lacks a generated column, as those of release 0.3.0 do.
+// omitGenerated sets GeneratedExcept to the existing tables that lack a generated column, as those of release 0.3.0 do.
 func (d *Database) omitGenerated(ctx context.Context) {
 	if !d.copiesGenerated() || !d.To.StoresTables() || d.Evolve || d.From.sets(GeneratedKey) {
 		return
@@ -46,8 +54,7 @@ func (d *Database) omitGenerated(ctx context.Context) {
 	}
 	for i, t := range source.Tables() {
 		if generated := source.GeneratedColumns(i); len(generated) > 0 && d.targetLacks(ctx, t.Path, generated) {
-			d.Generated = false
-			return
+			d.GeneratedExcept = append(d.GeneratedExcept, d.pathInJob(t.Path).String())
 		}
 	}
 }

@@ -35,8 +35,8 @@ type CaptureOptions struct {
 	Tunnel              *sshclient.Tunnel
 	Tables              []cdc.CapturedTable
 	RangeRows           int64 // number of rows in a split; 0 for the default of the database
-	// Unlogged indicates that the log has no columns that the database computes, so they are left out.
-	Unlogged bool
+	// Unlogged reports whether the columns that the database computes are left out of a table, because the log lacks them. It may be nil.
+	Unlogged func(table record.TablePath) bool
 	// Excluded reports whether a column is not read; it may be nil. Capture.Tables has such columns, because the log does.
 	Excluded func(table *record.Schema, column string) bool
 	// TargetSystem is that of plugin.Job if the log can give values verbatim, too.
@@ -122,7 +122,7 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 		return nil, err
 	}
 	markContents(d, t.schema)
-	if o.Unlogged && len(t.generated) > 0 {
+	if o.Unlogged != nil && len(t.generated) > 0 && o.Unlogged(wanted.Path) {
 		generated := func(c record.Column) bool { return slices.Contains(t.generated, c.Name) }
 		t.schema = t.schema.WithColumns(slices.DeleteFunc(slices.Clone(t.schema.Columns), generated))
 		t.key = notNullKey(t.schema)
