@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 
@@ -66,6 +67,7 @@ func (r *Request) defineDatabase(ctx context.Context, t *terminal.Terminal, c jo
 	if err := d.ChooseObjects(r.allObjects, r.privileges); err != nil {
 		return d, exit.Usage, err
 	}
+	defer d.LogLockWaits(ctx, slog.New(terminal.PlainHandler{Terminal: t}))()
 	notes, err := d.Choose(ctx, c.Choices)
 	if errors.As(err, new(jobgen.UsageError)) {
 		return d, exit.Usage, err

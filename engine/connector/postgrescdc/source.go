@@ -113,6 +113,7 @@ func newConfig(ctx context.Context, job plugin.Job, opts *option.Values) (*cdc.C
 		p.Help = "give each source its own slot.name, or list all tables in one source"
 		return nil, p
 	}
+	defer c.LogLockWaits(ctx, job.Log)()
 	if err := db.identify(ctx, job); err != nil {
 		return nil, err
 	}

@@ -45,6 +45,12 @@ type Traits struct {
 	SplitsBySamples bool
 	// QualifiedTables is Dialect.Tables with the schema in every name, or "" if Tables will do for change data capture.
 	QualifiedTables string
+	// LockWait is a query for a table that another session of this user and program waits for, and the process that has locked it.
+	// It is "" if reading the catalog waits for no table.
+	LockWait string
+	// DefinitionStamp is a query for a value that changes when a table is recreated, and perhaps when any is altered. {schema} and
+	// {table} stand for texts. It is "" if Identifier.TableIDs tells a recreated table from the old one.
+	DefinitionStamp string
 
 	// Savepoints says that a part of a transaction can be rolled back.
 	Savepoints bool

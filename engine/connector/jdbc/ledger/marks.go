@@ -24,6 +24,9 @@ const (
 	CutOver MarkKind = "cut over"
 	// Identified says which table a cutover has filled. The origin is its dialect.Identifier.TableIDs. Releases before 0.6.0 ignore it.
 	Identified MarkKind = "identified"
+	// Filled is Identified for a database without identities of tables. The origin is the table's dialect.Traits.DefinitionStamp and a
+	// number of rows that it had, with a space between them. Releases before 0.6.0 ignore it.
+	Filled MarkKind = "filled"
 	// Matched says that a job has found the table empty, and fills it. The origin is the unfolded name that the job has asked for.
 	Matched MarkKind = "matched"
 )

@@ -48,6 +48,8 @@ func (d server) Traits() dialect.Traits {
 	t := d.family.Traits()
 	t.KeepOrder = "LIMIT 18446744073709551615" // MariaDB ignores ORDER BY in a subquery without LIMIT, and MySQL may
 	t.JoinsSnapshotEarly = true
+	t.DefinitionStamp = "SELECT UNIX_TIMESTAMP(MAX(create_time)) FROM information_schema.tables " +
+		"WHERE table_schema = COALESCE(NULLIF({schema}, ''), DATABASE()) AND table_name = {table}"
 	t.SuspendForeignKeys = "SET foreign_key_checks = 0"
 	t.ResumeForeignKeys = "SET foreign_key_checks = 1"
 	t.System = string(jdbcurl.MySQL) // MariaDB understands the values of MySQL, and the reverse

@@ -64,3 +64,8 @@ func (d server) Activity(ctx context.Context, conn *sql.Conn) (a dialect.Activit
 
 // isUnavailable reports whether a SQLSTATE says that the server lacks a catalog or a function, or denies access to it.
 func isUnavailable(code string) bool { return code == "0A000" || (code >= "42" && code < "43") }
+
+// lockWait is dialect.Traits.LockWait. The process of a prepared transaction is 0.
+const lockWait = `SELECT relation::regclass::text, (pg_blocking_pids(pid))[1] FROM pg_locks JOIN pg_stat_activity USING (pid)
+WHERE NOT granted AND locktype = 'relation' AND datname = current_database() AND usename = session_user
+  AND application_name = current_setting('application_name') LIMIT 1`

@@ -62,6 +62,7 @@ func (d server) Traits() dialect.Traits {
 	t.System = d.Name()
 	t.Flavor = sqltext.PostgreSQL
 	t.QualifiedTables = qualifiedTables
+	t.LockWait = lockWait
 	t.FoldsNames = true
 	t.VerbatimSessions = true
 	t.ShowsComments = true

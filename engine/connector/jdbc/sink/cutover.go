@@ -75,7 +75,10 @@ func (j *joined) RecordCutover(ctx context.Context, task plugin.Task, source plu
 		if err != nil {
 			return err
 		}
-		return j.first.setMarks(ctx, conn, task, append(slices.Concat(marks...), identities...))
+		if err := j.first.setMarks(ctx, conn, task, append(slices.Concat(marks...), identities...)); err != nil {
+			return err
+		}
+		return markFillings(ctx, conn, task, sinks) // creating the list of marks may change the stamps
 	})
 	if retry.IsPermanent(err) {
 		task.Log.Warn("the cutover cannot be recorded in the target, so another machine would repeat the copy", "reason", err)
@@ -169,6 +172,9 @@ func (v *survey) findStaleCutovers(ctx context.Context, stored map[ledger.Mark]l
 	for i, mark := range identities {
 		_, isSame := stored[mark]
 		v.Tables[i].Stale = !isSame && !identified[mark.Target].IsZero()
+	}
+	if err := v.findRecreated(ctx, stored); err != nil {
+		return err
 	}
 	from := nativeSource(v.request.Source)
 	if from == nil {

@@ -60,6 +60,8 @@ func (d files) Traits() dialect.Traits {
 	t := d.ANSI.Traits()
 	t.System = d.Name()
 	t.Flavor = sqltext.SQLite
+	// Dropping a table, as a job does with its ledger, leaves this sum as it is.
+	t.DefinitionStamp = "SELECT schema_version + (SELECT COUNT(*) FROM sqlite_schema WHERE type = 'table') FROM pragma_schema_version"
 	t.SchemaFirst = false
 	t.MaxParameters = 32766 // SQLITE_MAX_VARIABLE_NUMBER
 	t.TransactionalDDL = true
