@@ -199,6 +199,23 @@ func (r *Reach) References(table int) (chains []Chain) {
 	return chains
 }
 
+// Guards returns the References that a deletion must be checked against if it may neither change another row nor be refused.
+// It leaves out a key that only refuses if the user cannot read its table. Like ReadReach, it must not run in a transaction.
+func (r *Reach) Guards(ctx context.Context, conn *sql.Conn, table int) (chains []Chain, _ error) {
+	for _, k := range r.into[table] {
+		hidden, err := hidesRows(ctx, conn, r.d, k)
+		switch {
+		case err != nil:
+			return nil, err
+		case !hidden:
+			chains = append(chains, r.chain(table, nil, k))
+		case k.ActsOnDelete():
+			chains = append(chains, Chain{Key: k, Direct: true, Hidden: true, Condition: r.referenced(table, "", nil)})
+		}
+	}
+	return chains, nil
+}
+
 func (r *Reach) chain(table int, via []ForeignKey, last ForeignKey) Chain {
 	c := Chain{Key: last, Direct: len(via) == 0, Hidden: r.hidden[last.ChildPath]}
 	if !c.Hidden {

@@ -45,13 +45,19 @@ func (s *sink) adoptKey() []string {
 // matchesRows reports whether rows are found by all their values.
 func (s *sink) matchesRows() bool { return s.matches && len(s.Keys) == 0 }
 
+// describeRecreated reads the definition of the table if the job has recreated it.
+func (w *tableWriter) describeRecreated(ctx context.Context) error {
+	if w.s.Info != nil {
+		return nil
+	}
+	info, err := w.d.Describe(ctx, w.conn, w.s.Path)
+	return errors.Join(err, w.setInfo(info))
+}
+
 // writeMatched writes a batch with changes of a table without a key.
 func (w *tableWriter) writeMatched(ctx context.Context, b *record.Batch) error {
-	if w.s.Info == nil { // the job has recreated the table
-		info, err := w.d.Describe(ctx, w.conn, w.s.Path)
-		if err = errors.Join(err, w.setInfo(info)); err != nil {
-			return err
-		}
+	if err := w.describeRecreated(ctx); err != nil {
+		return err
 	}
 	// Foreign keys that refer to a unique column must see an update as one.
 	updates := w.referenced || w.dependent != ""
@@ -132,8 +138,31 @@ func (w *tableWriter) countMatching(ctx context.Context, columns []int, values [
 	return rows, err
 }
 
+// chainOfMatching returns the first chain that selects a stored row which equals a row of b, or nil.
+func (w *tableWriter) chainOfMatching(ctx context.Context, chains []dialect.Chain, b *record.Batch, row int) (*dialect.Chain, error) {
+	if err := w.describeRecreated(ctx); err != nil {
+		return nil, err
+	}
+	columns := w.s.Stored()
+	values, invalid := w.values(b, row, columns)
+	if invalid != nil { // the delete is rejected
+		return nil, nil
+	}
+	condition, args, err := w.s.equalTo(columns, values, nil)
+	if err != nil {
+		return nil, err
+	}
+	return dialect.FindChain(ctx, w.conn, w.d, chains, w.s.Rows()+" WHERE ("+condition+")", args...)
+}
+
 // matching returns the condition for one row that has some values, and appends its arguments to args.
 func (s *sink) matching(columns []int, values, args []any) (string, []any, error) {
+	condition, args, err := s.equalTo(columns, values, args)
+	return s.Dialect.Abilities().Native.OneRow(s.Rows(), condition), args, err
+}
+
+// equalTo is matching for all such rows.
+func (s *sink) equalTo(columns []int, values, args []any) (string, []any, error) {
 	d := s.Dialect.Abilities().Native
 	terms := make([]string, len(columns))
 	for i, c := range columns {
@@ -149,7 +178,7 @@ func (s *sink) matching(columns []int, values, args []any) (string, []any, error
 		terms[i] = term
 		args = append(args, slices.Repeat(values[i:i+1], uses)...)
 	}
-	return d.OneRow(s.Rows(), strings.Join(terms, " AND ")), args, nil
+	return strings.Join(terms, " AND "), args, nil
 }
 
 // checkUpdated notes whether an update without some of its values has found no row, so that the row cannot be restored. That is

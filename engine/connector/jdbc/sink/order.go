@@ -146,6 +146,7 @@ type unit struct {
 	ordered  bool // it is written in steps
 
 	lastChanges map[rowKey]keyChange // set by steps
+	waiting     []*step              // deletes of filtered rows to which others refer
 }
 
 // units divides the waiting tables, in the order of their first rows.
@@ -166,8 +167,9 @@ func (w *writer) units() (out []*unit) {
 		}
 		n := len(u.arrivals)
 		interleaved := n > 0 && u.arrivals[n-1].window == a.window // as when a transform merges tables
-		guardsDeletes := (a.hasMovedKeys() || a.hasFilteredRows()) && len(w.outside.leaving(t.s)) > 0
-		if (interleaved && w.changes) || guardsDeletes {
+		guardsMoves := a.hasMovedKeys() && len(w.outside.leaving(t.s)) > 0
+		guardsFiltered := a.hasFilteredRows() && len(w.outside.guarding(t.s)) > 0
+		if (interleaved && w.changes) || guardsMoves || guardsFiltered {
 			u.ordered = true
 		}
 		u.arrivals = append(u.arrivals, a)
@@ -189,6 +191,7 @@ func (u *unit) write(ctx context.Context) error {
 			return inTable(t, err)
 		}
 	}
+	u.waiting = nil
 	for _, s := range u.steps() {
 		write := u.writeStep
 		if s.cascades != nil {
@@ -198,7 +201,7 @@ func (u *unit) write(ctx context.Context) error {
 			return err
 		}
 	}
-	return nil
+	return u.deleteWaiting(ctx)
 }
 
 // isChanges reports whether the order of the rows of b matters.

@@ -11,22 +11,19 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/record/fold"
 )
 
 // Only a delete of the source may cascade into a table that the sink does not write. This file guards the deletions of whole tables
-// and of single rows. Those of a pass are in stale.go, and those of a replacement in dialect.Moves.
+// and of single rows. Those of a pass are in stale.go, those of a filter in filtered.go, and those of a replacement in dialect.Moves.
 
 // reach is the dialect.Reach of the targets of some sinks.
 type reach struct {
 	*dialect.Reach
 	index  map[string]int // by sink.key
 	chains map[string][]dialect.Chain
+	guards map[string][]dialect.Chain // see readGuards
 	read   time.Time
 }
-
-// clearFor is how long a table counts as one without chains when rows leave a filter. That may happen in every transaction.
-const clearFor = 5 * time.Second
 
 func readReach(ctx context.Context, conn *sql.Conn, sinks []*sink) (*reach, error) {
 	found, err := dialect.ReadReach(ctx, conn, sinks[0].Dialect, pathsOf(sinks))
@@ -52,11 +49,6 @@ func (r *reach) leaving(s *sink) []dialect.Chain {
 		r.chains[key] = chains
 	}
 	return chains
-}
-
-// recentlyClear reports whether the target of s had no chains a moment ago. r may be nil.
-func (r *reach) recentlyClear(s *sink) bool {
-	return r != nil && time.Since(r.read) < clearFor && len(r.leaving(s)) == 0
 }
 
 // references returns the foreign keys that refer to the target of s.
@@ -128,48 +120,10 @@ func (w *writer) guardDeletes(ctx context.Context) (err error) {
 	if w.first.own != nil || !slices.ContainsFunc(w.arrivals, needsKeys) {
 		return nil
 	}
-	w.outside, err = readReach(ctx, w.conn, w.first.siblings())
-	return err
-}
-
-// isFiltered reports whether a delete is that of a row which the source still has, but which no longer reaches the sink.
-func isFiltered(b *record.Batch, row int) bool {
-	return b.Kind(row) == record.Delete && b.Note(row).Unpaired
-}
-
-func (a bufferedBatch) hasFilteredRows() bool {
-	if len(a.table.s.Keys) == 0 {
-		return false
+	if w.outside, err = readReach(ctx, w.conn, w.first.siblings()); err != nil {
+		return err
 	}
-	for row := range a.batch.Notes {
-		if isFiltered(a.batch, row) {
-			return true
-		}
-	}
-	return false
-}
-
-// returningRows returns the deletes among some changes whose rows leave a filter and then return. An upsert needs none of these.
-func (u *unit) returningRows(changes []span, keyers []fold.KeyFunc) map[span]bool {
-	if !slices.ContainsFunc(u.arrivals, bufferedBatch.hasFilteredRows) {
-		return nil
-	}
-	returns := map[span]bool{}
-	isWrittenNext := map[rowKey]bool{}
-	for _, r := range slices.Backward(changes) {
-		t, b := u.arrivals[r.arrival].table, u.arrivals[r.arrival].batch
-		text, isComparable := keyers[r.arrival](nil, r.from)
-		if !isComparable {
-			continue
-		}
-		key := rowKey{t, string(text)}
-		if isFiltered(b, r.from) && isWrittenNext[key] && t.s.Upserts() {
-			returns[r] = true
-			continue
-		}
-		isWrittenNext[key] = b.Kind(r.from) != record.Delete
-	}
-	return returns
+	return w.readGuards(ctx)
 }
 
 func (a bufferedBatch) hasMovedKeys() bool {
@@ -197,12 +151,18 @@ func (w *writer) checkRepair(ctx context.Context) (err error) {
 	return nil
 }
 
-// chainOfRow returns how an outside table depends on the stored row with the key of a row of b, or nil.
+// chainOfRow returns how an outside table depends on the stored row that a row of b deletes, or nil. For a filtered row, any table counts.
 func (w *tableWriter) chainOfRow(ctx context.Context, b *record.Batch, row int) (*dialect.Chain, error) {
 	s := w.s
 	chains := w.outside.leaving(s)
+	if isFiltered(b, row) {
+		chains = w.outside.guarding(s)
+	}
 	if len(chains) == 0 {
 		return nil, nil
+	}
+	if s.matchesRows() {
+		return w.chainOfMatching(ctx, chains, b, row)
 	}
 	key, invalid := w.values(b, row, s.Keys)
 	if invalid != nil { // the delete is rejected
@@ -211,7 +171,7 @@ func (w *tableWriter) chainOfRow(ctx context.Context, b *record.Batch, row int) 
 	return dialect.FindChain(ctx, w.conn, w.d, chains, s.Rows()+" WHERE "+s.equals(s.Keys, 0, " AND "), key...)
 }
 
-// keepsOldKey reports whether the old row of a changed key, or a filtered row, must stay for an outside table, and marks the table if so.
+// keepsOldKey reports whether the old row of a changed key, or a filtered row, must stay for another table, and marks the table if so.
 func (w *tableWriter) keepsOldKey(ctx context.Context, b *record.Batch, row int) (bool, error) {
 	c, err := w.chainOfRow(ctx, b, row)
 	if c == nil {

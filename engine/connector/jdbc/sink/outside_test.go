@@ -278,3 +278,24 @@ func TestARowThatLeavesAFilterDeletesNoOutsideRows(t *testing.T) {
 		m.has("notes", "7|2|x")
 	})
 }
+
+func TestARowThatLeavesAFilterChangesNoOtherRows(t *testing.T) {
+	withForeignKeys(t, func(t *testing.T, db string) {
+		jdbctest.Exec(t, db, tableFor("users"), childOf("orders", "users", "CASCADE"),
+			childOf("posts", "users", "SET NULL"), childOf("bills", "users", "RESTRICT"),
+			"INSERT INTO users VALUES (1, 0, 'a'), (2, 0, 'b'), (3, 0, 'c'), (4, 0, 'd'), (5, 0, 'e'), (6, 0, 'f')",
+			"INSERT INTO orders VALUES (10, 1, 'a'), (40, 4, 'd'), (60, 6, 'f')",
+			"INSERT INTO posts VALUES (20, 2, 'b')", "INSERT INTO bills VALUES (30, 3, 'c')")
+		m := newMarkedMirror(t, db, "users", "orders", "posts")
+		m.must(m.apply("0 -D|4|0|d!", "0 -D|5|0|e!", "1 -D|40|4|d!"))
+		m.must(m.apply("0 -D|6|0|f!", "1 -D|60|6|f", "0 -D|6|0|f", "0 +I|6|0|new"))
+		m.marked("")
+		for i, child := range []string{"orders", "posts", "bills"} {
+			m.must(m.apply(fmt.Sprintf("0 -D|%d|0|∅!", i+1)))
+			m.marked(child)
+		}
+		m.has("users", "1|0|a 2|0|b 3|0|c 6|0|new")
+		m.has("orders", "10|1|a")
+		m.has("posts", "20|2|b")
+	})
+}

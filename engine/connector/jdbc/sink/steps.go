@@ -118,7 +118,7 @@ func (u *unit) steps() (out []*step) {
 // has moved it out of a filter.
 func (w *tableWriter) movesKey(b *record.Batch, row int) bool {
 	if isFiltered(b, row) {
-		return len(w.s.Keys) > 0 && len(w.outside.leaving(w.s)) > 0
+		return len(w.outside.guarding(w.s)) > 0
 	}
 	isUpdate := b.BeginsUpdate(row) && row+1 < b.Rows()
 	if !isUpdate || len(w.s.Keys) == 0 {
@@ -129,9 +129,18 @@ func (w *tableWriter) movesKey(b *record.Batch, row int) bool {
 
 func (w *tableWriter) updatesKeys() bool { return w.s.Upserts() && w.holder == nil }
 
-// moveOrKeep handles a row of which movesKey is true. It returns false if the row is to be deleted.
-func (w *tableWriter) moveOrKeep(ctx context.Context, b *record.Batch, row int) (bool, error) {
-	if w.updatesKeys() && !isFiltered(b, row) {
+// moveOrKeep handles a step with move. It returns false if its row is to be deleted now.
+func (u *unit) moveOrKeep(ctx context.Context, s *step) (bool, error) {
+	a, row := u.arrivals[s.spans[0].arrival], s.spans[0].from
+	w, b := a.table, a.batch
+	if isFiltered(b, row) {
+		c, err := w.chainOfRow(ctx, b, row)
+		if c != nil {
+			u.waiting = append(u.waiting, s)
+		}
+		return c != nil, err
+	}
+	if w.updatesKeys() {
 		if moved, err := w.moveRow(ctx, b, row); moved || err != nil {
 			return moved, err
 		}
@@ -142,11 +151,8 @@ func (w *tableWriter) moveOrKeep(ctx context.Context, b *record.Batch, row int) 
 // writeStep writes parents before their children, and deletes them after.
 func (u *unit) writeStep(ctx context.Context, s *step) error {
 	if s.move {
-		old := s.spans[0]
-		a := u.arrivals[old.arrival]
-		done, err := a.table.moveOrKeep(ctx, a.batch, old.from)
-		if done || err != nil {
-			return inTable(a.table, err)
+		if done, err := u.moveOrKeep(ctx, s); done || err != nil {
+			return inTable(u.arrivals[s.spans[0].arrival].table, err)
 		}
 	}
 	slices.SortFunc(s.spans, func(a, b span) int { return a.arrival - b.arrival })
