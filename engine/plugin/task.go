@@ -84,7 +84,7 @@ type Task struct {
 	// until a resync. Its effect outlasts a restart once it has returned. It may be nil.
 	// renew is for the result of a record.TableAction: the table may still be listed as out of sync, but no longer is for the source.
 	OutOfSync func(ctx context.Context, table, reason string, renew bool) error
-	// Suspect tells the engine that a change of a table has found no row in the target, so that it compares the table later. It does
+	// Suspect tells the engine that a change of a table may have missed rows of the target, so that it compares the table later. It does
 	// not block. It is nil unless the job is watched for drift.
 	Suspect func(table string)
 	// Conceal is nil unless the plugin sees values that a Masker hides. The engine then removes them from its rejected rows, errors,
@@ -180,6 +180,8 @@ type DirtyRow struct {
 	// Locate finds the row in the source, if Err does not name its location: "orders.csv, line 4", or "" if it is not
 	// known. It may read data again. The engine sets it for transforms.
 	Locate func(ctx context.Context) string
+	// KeyRecorded indicates that a Pruner records the key of the row in spite of that, so a pass does not delete its old version.
+	KeyRecorded bool
 	// Action is the source, transform or sink that has rejected the row. The engine sets it.
 	Action string
 }

@@ -174,6 +174,16 @@ func RecordedStream(pipeline int, action string) Key {
 // LostTarget is the number of the newest checkpoint at the time when the target of a sink was found without that record.
 func LostTarget(pipeline int, action string) Key { return key("lost target %d %s", pipeline, action) }
 
+// GuardedPass is "guarded" if the newest pass of a table of the source began with rows in a target, and "rejected" once it has
+// rejected a row.
+func GuardedPass(pipeline int, table string) Key { return key("guarded pass %d %s", pipeline, table) }
+
+// ExcludedColumns is a JSON array with the names and kinds of the columns of each captured table from which the job excludes some.
+func ExcludedColumns(pipeline int) Key { return key("excluded columns %d", pipeline) }
+
+// NewestSection is a JSON object with the number and the start of the section of the log that a job reads from a borrowed slot.
+func NewestSection(pipeline int) Key { return key("newest section %d", pipeline) }
+
 // AdvancedRecords is "true" once a pipeline with cursors has raised its serials before a checkpoint that counts on written rows.
 func AdvancedRecords(pipeline int) Key { return key("advanced records %d", pipeline) }
 

@@ -299,6 +299,7 @@ func (w *writer) reject(ctx context.Context, c Change) error {
 	}
 	if s.keyed != nil {
 		row.Values = b.EncodeRow(c.row)
+		row.KeyRecorded = true
 	}
 	return s.tableError(b, w.task.Dirty(ctx, row))
 }

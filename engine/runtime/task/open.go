@@ -135,6 +135,7 @@ func (c *Subtask) task(action string, replica int, counters *Counters, passed *a
 	t.NotesAbsent = c.cfg.Pipeline.Source.NotesAbsent
 	keys := &rejectedKeys{pipeline: c.cfg.Pipeline, action: action}
 	stage := c.cfg.Pipeline.StageOf(action)
+	passes := &passRejections{subtask: c, action: action}
 	var own atomic.Int64
 	t.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
 		row.Action = action
@@ -146,6 +147,9 @@ func (c *Subtask) task(action string, replica int, counters *Counters, passed *a
 			return err
 		}
 		if err := checkOwnRejections(ctx, c.cfg.Bad.Budget.Handler(stage), &own, row); err != nil {
+			return err
+		}
+		if err := passes.note(ctx, row, passed.Load()); err != nil {
 			return err
 		}
 		key := keys.of(row.Table)

@@ -188,8 +188,13 @@ func (c *Subtask) processAction(ctx context.Context, action *record.TableAction)
 			advice.Vertex(p.Source.Action), action.Table)
 		return &plugin.TableError{Table: action.Table, Err: retry.Permanent(err)}
 	}
+	kind, err := c.guardPass(ctx, *action)
+	if err != nil {
+		return err
+	}
 	for _, t := range p.Targets(action.Table) {
 		out := *action
+		out.Kind = kind
 		out.Table = p.Sinks[t.Sink].Tables[t.Table].Table
 		if err := c.runners[t.Sink][0].queue.push(ctx, record.Event{Action: &out}); err != nil {
 			return err

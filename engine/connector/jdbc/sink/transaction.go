@@ -235,6 +235,7 @@ func (tx *transaction) writeAll(ctx context.Context) error {
 	}
 	for _, t := range tx.tables {
 		for _, row := range t.rejected {
+			row.KeyRecorded = true // see recordKeys
 			if err := w.task.Dirty(ctx, row); err != nil {
 				return inTable(t, err)
 			}
