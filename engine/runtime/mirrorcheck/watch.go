@@ -1,5 +1,5 @@
 // Package mirrorcheck finds out whether a table of a mirror has lost its equality with the source. A sink that meets a change without
-// its row calls Watch.Suspect, and the Watch compares that table while the job runs.
+// its row, or may have missed rows of a cascade, calls Watch.Suspect, and the Watch compares that table while the job runs.
 //
 // It only marks a table as out of sync. It never writes to a target, and never asks for a resync.
 package mirrorcheck
@@ -93,7 +93,7 @@ func (w *Watch) Run(ctx context.Context, lag func() time.Duration) {
 		began := time.Now()
 		settled, err := w.compare(ctx, table, lag)
 		if err != nil && ctx.Err() == nil {
-			w.Task.Log.Warn("a change has found no row in the target, but the table cannot be compared", slog.String("table", table), "error", err)
+			w.Task.Log.Warn("a change may have missed rows of the target, but the table cannot be compared", slog.String("table", table), "error", err)
 		}
 		w.postpone(table, time.Now(), time.Since(began), settled)
 	}
@@ -157,7 +157,7 @@ func (w *Watch) compare(ctx context.Context, table string, lag func() time.Durat
 		return before.State.NeedsResync(), err
 	}
 	began := time.Now()
-	report.LogStep(w.Task.Log, "a change has found no row in the target, so the table is compared", slog.String("table", table))
+	report.LogStep(w.Task.Log, "a change may have missed rows of the target, so the table is compared", slog.String("table", table))
 	targets, err := w.Verify(ctx, w.Task.JobID, w.Plan, cutover.Scope{Table: table, RowsPerSecond: rowsPerSecond, CatchUp: catchUp})
 	if err != nil {
 		return false, err

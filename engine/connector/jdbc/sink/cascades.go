@@ -190,6 +190,9 @@ func (c *cascade) wasDeleted(k *record.Cascade, p keyUpdate) bool {
 func (c *cascade) act(ctx context.Context, k *record.Cascade, child *tableWriter, parents []keyUpdate, depth int) error {
 	s := child.s
 	columns := columnsOf(s.Input, k.Columns)
+	if suspect := child.task.Suspect; suspect != nil && slices.ContainsFunc(columns, s.mayMissSpellings) {
+		suspect(s.Input.Table())
+	}
 	action := k.Action(parents[0].after == nil)
 	removes := parents[0].after == nil && action == record.CascadeRows
 	assigned := parents[0].after
@@ -236,6 +239,14 @@ func (c *cascade) act(ctx context.Context, k *record.Cascade, child *tableWriter
 		}
 	}
 	return nil
+}
+
+// mayMissSpellings reports whether the source may take texts of a column for equal that the target tells apart, such as abc and ABC.
+// No statement then finds exactly the rows that a foreign key has changed, so the engine must compare the table.
+func (s *sink) mayMissSpellings(column int) bool {
+	collation := s.Input.Columns[column].Collation
+	stored := s.Existing(column)
+	return strings.HasSuffix(collation, "_ci") && (stored == nil || stored.Collation != collation)
 }
 
 // withAssigned returns the values of some columns after an assignment to others, of which some are the same.
