@@ -10,6 +10,9 @@ import (
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/seeds"
 	"seikan/engine/connector/framework/cdc/cdctest"
+	"seikan/engine/foundation/report"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
 )
 
@@ -134,7 +137,10 @@ func membersThatTheCatalogMisspells(t *testing.T, s *server, _ bool) {
 	s.exec("INSERT INTO t VALUES (2, 'a😀', 'a,c😁'), (3, '?', NULL)")
 	same(t, "first rows", r.Rows(2), "+I|2|a😀|a,c😁", "+I|3|?|∅")
 	s.exec("BEGIN; INSERT INTO t VALUES (4, 'b😁', ''); DELETE FROM t WHERE id = 4; COMMIT")
-	r.Rows(2)
+	vanished := r.Rows(2)
+	if s.part == "mariadb" {
+		same(t, "a member that no row has any longer", vanished, "+I|4|b😁|", "-D|4|b😁|")
+	}
 	s.exec("INSERT INTO t VALUES (5, 'b😁', 'b😀,c😁')")
 	same(t, "a member that no row had", r.Rows(1), "+I|5|b😁|b😀,c😁")
 }
@@ -168,5 +174,29 @@ func membersThatAreNotLogged(t *testing.T, s *server, full bool) {
 		same(t, "rows", rows, "+I|2|sent|guest")
 	} else {
 		cdctest.WantError(t, err, "column state", "member number 3")
+	}
+}
+
+func TestAMemberThatNoRowHasIsReportedIfATargetKeepsIt(t *testing.T) {
+	t.Parallel()
+	s := newServer(t, "mysql", "CREATE TABLE t (id int PRIMARY KEY, state enum('?','a😀'))", "INSERT INTO t VALUES (1, '?')")
+	runs := map[*cdctest.Run]plugin.Task{}
+	for _, overwrites := range []bool{false, true} {
+		task := plugintest.Task(t, 1)
+		task.Overwrites = overwrites
+		task.Differences = new(report.Set)
+		r := cdctest.StartTask(t, task, "MySQL-CDC", s.block("table-names = [t]"))
+		r.Rows(1)
+		runs[r] = task
+	}
+	s.exec("INSERT INTO t VALUES (2, '?')")
+	for r, task := range runs {
+		r.Rows(1)
+		equal(t, "differences for a real question mark", len(task.Differences.List()), 0)
+	}
+	s.exec("BEGIN; INSERT INTO t VALUES (3, 'a😀'); DELETE FROM t WHERE id = 3; COMMIT")
+	for r, task := range runs {
+		r.Rows(2)
+		equal(t, "silent", len(task.Differences.List()) == 0, task.Overwrites)
 	}
 }

@@ -18,7 +18,8 @@ import (
 )
 
 // The catalog has a question mark for each character of an ENUM or SET member that is outside utf8mb3. If the log has no members
-// either, only a row of the table tells the spelling. It is looked up when the log first has the member.
+// either, only a value of the column's type tells the spelling. MariaDB can make one; in MySQL, a row of the table must have it. It is
+// looked up when the log first has the member.
 
 // doubtfulMember is a member with a question mark.
 type doubtfulMember struct {
@@ -70,7 +71,7 @@ func (l *log) spellMembers(ctx context.Context, t *table, e *cdc.Event) error {
 		}
 		if catalogSpelling(spelling) != catalogSpelling(t.members[m.column][m.index]) { // no row has it, or the members have changed
 			m.absentUntil = end
-			l.db.reportDoubtfulKey(t, m.column)
+			l.db.reportDoubtful(t, m.column, e)
 			continue
 		}
 		t.members[m.column] = slices.Clone(t.members[m.column])
@@ -80,9 +81,9 @@ func (l *log) spellMembers(ctx context.Context, t *table, e *cdc.Event) error {
 	return nil
 }
 
-// storedMember returns a member as a row of the table has it, or "". The log may be ahead of the commit of its last transaction.
+// storedMember returns a member as the table has it, or "". The log may be ahead of the commit of its last transaction.
 func (db *database) storedMember(ctx context.Context, t *table, m doubtfulMember) (member string, err error) {
-	const noSuchColumn = 1054
+	const noSuchColumn, noSuchMember = 1054, 1265
 	column := "`" + strings.ReplaceAll(t.schema.Columns[m.column].Name, "`", "``") + "`"
 	isSet := t.formats[m.column].kind == typeSet
 	has := fmt.Sprintf("%s + 0 = %d", column, m.index+1)
@@ -90,6 +91,9 @@ func (db *database) storedMember(ctx context.Context, t *table, m doubtfulMember
 		has = fmt.Sprintf("%s & 1 << %d", column, m.index)
 	}
 	ask := fmt.Sprintf("SELECT %[1]s, %[1]s | 0 FROM %s WHERE %s LIMIT 1", column, sqlName(t.schema.Path), has)
+	if db.mariadb && db.atLeast("10.2.2") {
+		ask = memberQuery(t, m, column)
+	}
 	var number string
 	err = db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		tx, err := conn.BeginTx(ctx, &sql.TxOptions{Isolation: sql.LevelReadUncommitted})
@@ -97,7 +101,8 @@ func (db *database) storedMember(ctx context.Context, t *table, m doubtfulMember
 			return db.conn.Failed(err, ask)
 		}
 		err = tx.QueryRowContext(ctx, ask).Scan(&member, &number)
-		if errors.Is(err, sql.ErrNoRows) || noSuchTable(err) || errors.Is(err, &driver.MySQLError{Number: noSuchColumn}) {
+		isAltered := errors.Is(err, &driver.MySQLError{Number: noSuchColumn}) || errors.Is(err, &driver.MySQLError{Number: noSuchMember})
+		if errors.Is(err, sql.ErrNoRows) || noSuchTable(err) || isAltered {
 			err = nil
 		}
 		return db.conn.Failed(errors.Join(err, tx.Rollback()), ask)
@@ -113,17 +118,34 @@ func (db *database) storedMember(ctx context.Context, t *table, m doubtfulMember
 	return names[bits.OnesCount64(set&(1<<m.index-1))], nil
 }
 
-// reportDoubtfulKey reports a column with an unknown member if the target finds its rows by it. Otherwise, a later change replaces the value.
-func (db *database) reportDoubtfulKey(t *table, column int) {
-	name, key := t.schema.Columns[column].Name, schemadiff.Key(t.schema)
-	if len(key) > 0 && !slices.Contains(key, name) {
-		return
+// memberQuery returns the query for a member and its number that reads no row. In MariaDB, the columns of a recursive query have
+// the types of its first part, so a number becomes the member.
+func memberQuery(t *table, m doubtfulMember, column string) string {
+	number := uint64(m.index) + 1
+	if t.formats[m.column].kind == typeSet {
+		number = 1 << m.index
 	}
-	db.differences.Report(db.log, report.Difference{
+	return fmt.Sprintf("WITH RECURSIVE seikan_members (step, v) AS (SELECT 0, t.%s FROM (SELECT 1) one LEFT JOIN %s t ON FALSE "+
+		"UNION ALL SELECT 1, %d FROM seikan_members WHERE step = 0) SELECT v, v | 0 FROM seikan_members WHERE step = 1",
+		column, sqlName(t.schema.Path), number)
+}
+
+// reportDoubtful reports a column with an unknown member if the target finds its rows by it. Otherwise, a later change replaces the
+// value, so that only some targets keep it.
+func (db *database) reportDoubtful(t *table, column int, e *cdc.Event) {
+	name, key := t.schema.Columns[column].Name, schemadiff.Key(t.schema)
+	d := report.Difference{
 		Code:   report.ValuesChanged,
 		Table:  t.schema.Table(),
 		Column: name,
 		Cause:  "a question mark in a member of an ENUM or SET may stand for another character, so a change may miss its row",
 		Remedy: "set binlog_row_metadata = FULL on the server, and resync the table",
-	})
+	}
+	if len(key) == 0 || slices.Contains(key, name) {
+		db.differences.Report(db.log, d)
+		return
+	}
+	d.Cause = "a question mark in a member of an ENUM or SET may stand for another character in changes that were written"
+	d.Remedy = "set binlog_row_metadata = FULL on the server for later changes"
+	e.Superseded = append(e.Superseded, d)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -111,6 +112,9 @@ type Event struct {
 	Err           error                 // Broken: what was found, without advice on how to copy the table again
 	// Place is where a binary log has the row of an Insert, Update or Delete. It is nil without plugin.Job.NotesPlaces.
 	Place *Place
+	// Superseded describes doubtful values of an Insert, Update or Delete that are outside the key, and that the row no longer has.
+	// They are reported unless the later changes replace them in the targets.
+	Superseded []report.Difference
 	// Created indicates, for Cleared, that the statement creates the table and removes no rows by itself.
 	Created bool
 	// Unchecked indicates, for Update and Delete, that no foreign key has acted. See CascadingLog.

@@ -161,6 +161,9 @@ func (c *collector) change(e *Event) {
 	if e.Gone {
 		f.at.AbsentUntil = e.Offset
 	}
+	if e.Superseded != nil {
+		f.reportSuperseded(e)
+	}
 	before, after := record.UpdateBefore, record.UpdateAfter
 	switch {
 	case e.Kind == Insert:
@@ -405,4 +408,19 @@ func (r *tableRows) reset() {
 	r.times = nil
 	r.places = nil
 	r.rejected = nil
+}
+
+// reportSuperseded reports Event.Superseded if a target may keep those values. A transform may drop the changes that replace them.
+func (f *follower) reportSuperseded(e *Event) {
+	source, task := f.reader.source, f.reader.task
+	t := f.section.Tables[e.Table]
+	getsAllChanges := source.mirror || !task.Transformed
+	if getsAllChanges && source.overwrites(task, t) {
+		return
+	}
+	for _, d := range e.Superseded {
+		if source.capture.Visible(t).Index(d.Column) >= 0 {
+			task.Report(d)
+		}
+	}
 }
