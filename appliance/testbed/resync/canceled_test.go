@@ -208,3 +208,26 @@ func TestAnAppendOnlyTableFollowsTheNewSlotAfterACancel(t *testing.T) {
 	j.source.run("INSERT INTO visits VALUES (4)")
 	j.has("SELECT * FROM visits ORDER BY n", "1, 2, 4")
 }
+
+func TestAnIdleJobWithAKeylessTableContinuesAtItsSlotAfterACancel(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "postgres", "mysql")
+	j.source.run("CREATE TABLE visits (n int); ALTER TABLE visits REPLICA IDENTITY FULL")
+	j.tables = "visits"
+	j.options = "startup.mode = earliest, schema-changes.enabled = true"
+	j.start()
+	j.state("visits", "following")
+	j.source.run("INSERT INTO visits VALUES (1); ALTER TABLE visits ADD m int; INSERT INTO visits VALUES (2)")
+	j.equal("SELECT * FROM visits ORDER BY n")
+	idle := j.source.run("CREATE TABLE unfollowed (n int); SELECT pg_current_wal_lsn()")
+	j.await("the slot has passed the ledger", func() string {
+		return j.source.run("SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE database = current_database() AND confirmed_flush_lsn < '" + idle + "'")
+	})
+
+	j.env = "checkpoint.interval = 600000" // the ledger is ahead of the slot at the next cancel
+	j.cancelAndRestore("INSERT INTO visits VALUES (3)")
+	j.equal("SELECT * FROM visits ORDER BY n")
+
+	j.cancelAndRestore("INSERT INTO visits VALUES (4)")
+	j.equal("SELECT * FROM visits ORDER BY n")
+}

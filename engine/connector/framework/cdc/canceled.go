@@ -1,8 +1,12 @@
 package cdc
 
 import (
+	"context"
+	"encoding/json"
 	"slices"
 
+	"seikan/engine/foundation/notekey"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -32,7 +36,7 @@ func (e *enumerator) startAfterCancel(first *section) {
 func (e *enumerator) renewsSplits() bool {
 	hasAppendOnly := slices.ContainsFunc(e.Tables, e.isAppendOnly)
 	if e.source.startIsFixed {
-		// A ledger moves only with rows, so an idle job confirms offsets beyond it. Rows with a key can be written again instead.
+		// Rows with a key can be written again. For others, see continueSection.
 		return e.source.startsConfirmed && !hasAppendOnly
 	}
 	mustCopyAllRows := slices.ContainsFunc(e.Tables, e.clearsAtStart)
@@ -56,4 +60,59 @@ func (e *enumerator) copyNumber(t *record.Schema) int {
 		return e.Section
 	}
 	return e.Section - e.Skipped
+}
+
+// sectionStart is the value of notekey.NewestSection.
+type sectionStart struct {
+	Number int    `json:"number"`
+	Offset Offset `json:"at"`
+	Skip   int64  `json:"skip,omitempty"`
+}
+
+// noteSection precedes the next section. A checkpoint has all rows before it.
+func (e *enumerator) noteSection(ctx context.Context) error {
+	if !e.source.startsConfirmed || e.task.Notes == nil {
+		return nil
+	}
+	text, _ := json.Marshal(sectionStart{e.Section + 1, e.Next.From.Offset, e.Next.From.Skip}) // plain data
+	return e.task.Notes.Set(ctx, notekey.NewestSection(e.task.Pipeline), string(text))
+}
+
+// continueSection lets a job that starts at its confirmed offset continue the last section of the canceled run, so that a ledger
+// skips the rows which were written beyond that offset.
+func (e *enumerator) continueSection(ctx context.Context) error {
+	continues := e.task.DeletedCheckpoint > 0 && e.source.startsConfirmed && !e.renewsSplits()
+	if !continues || e.task.Notes == nil {
+		return nil
+	}
+	text, err := e.task.Notes.Get(ctx, notekey.NewestSection(e.task.Pipeline))
+	if err != nil || text == "" {
+		return err
+	}
+	var last sectionStart
+	if err := json.Unmarshal([]byte(text), &last); err != nil {
+		return err
+	}
+	e.Section = last.Number - 1
+	if e.source.db.Reached(last.Offset, e.From.Offset) {
+		e.From.Offset, e.From.Skip = last.Offset, last.Skip
+	}
+	return nil
+}
+
+// overtakesLedgers reports whether such a section begins beyond its positions in all ledgers. A ledger moves only with rows, so an
+// idle job confirms offsets beyond it. The section must then end without rows, because the ledgers would skip some by their numbers.
+func (r *reader) overtakesLedgers(split plugin.Split, sec *section) (bool, error) {
+	furthest := split.At
+	if n := len(split.Ahead); n > 0 {
+		furthest = split.Ahead[n-1]
+	}
+	if !r.source.startsConfirmed || len(furthest.Token) == 0 {
+		return false, nil
+	}
+	var at positionToken
+	if err := decode(furthest.Token, &at, "position", split.ID); err != nil {
+		return false, err
+	}
+	return !r.source.db.Reached(at.Offset, sec.start.Offset), nil
 }

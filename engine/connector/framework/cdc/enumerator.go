@@ -122,6 +122,9 @@ func (e *enumerator) start(ctx context.Context) (err error) {
 				return err
 			}
 		}
+		if err := e.continueSection(ctx); err != nil {
+			return err
+		}
 		e.Kept = first.Kept
 		e.States = first.States
 		return e.prepareFollowing(ctx)
@@ -208,6 +211,9 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 		return plugin.Discovery{CaughtUp: true}, nil
 	}
 	if e.Next != nil {
+		if err := e.noteSection(ctx); err != nil {
+			return plugin.Discovery{}, err
+		}
 		split, err := e.issueSection()
 		return plugin.Discovery{Splits: []plugin.Split{split}, Replan: e.outdated}, err
 	}

@@ -63,6 +63,13 @@ const (
 
 // follow starts to read a section at the position of its split.
 func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (*follower, error) {
+	overtakes, err := r.overtakesLedgers(split, sec)
+	if err != nil {
+		return nil, err
+	}
+	if overtakes {
+		sec.From = sec.start
+	}
 	f := &follower{reader: r, split: split, section: sec, at: sec.From, rows: split.At.Rows, out: make(chan *window, 1)}
 	f.muted = make([]bool, len(sec.Tables))
 	for i, t := range sec.Tables {
@@ -93,7 +100,7 @@ func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (
 		f.endIfIncidents()
 	}
 	f.copier = newCopier(f)
-	if sec.Brief && atStart {
+	if overtakes || (sec.Brief && atStart) {
 		return f, f.endAtOnce()
 	}
 	sameTables := sec.delivers(r.source.capture.Tables()) && !sec.reloads()

@@ -80,6 +80,8 @@ type section struct {
 	Unread bool `json:"unread,omitempty"`
 	// Reloaded names these tables instead if the section is a later one, see reload.go.
 	Reloaded []string `json:"reloaded,omitempty"`
+
+	start positionToken // the stored From, which sectionOf replaces by the position of the split
 }
 
 // failed reports whether a table has failed, so that its rows are not delivered.
@@ -100,6 +102,7 @@ func sectionOf(split plugin.Split) (*section, error) {
 		return nil, err
 	}
 	s.restoreDefaults()
+	s.start = s.From
 	if len(split.At.Token) > 0 {
 		s.From = positionToken{}
 		return &s, decode(split.At.Token, &s.From, "position", split.ID)
