@@ -236,6 +236,9 @@ func (l *State) SubmitIf(
 	if err == nil {
 		err = l.noteCommand(ctx, row.ID, r)
 	}
+	if err == nil {
+		err = prepared.StoreNotes(ctx)
+	}
 	if err != nil {
 		return nil, nil, nil, err
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // earlyNotes are the notes of a job of local mode, which is planned before it is recorded. What a plugin notes until then is kept
-// in memory, for the plans of the run's attempts.
+// in memory, see Prepared.StoreNotes.
 type earlyNotes struct {
 	plugin.Notes
 	early sync.Map
@@ -34,4 +34,15 @@ func (n *earlyNotes) Set(ctx context.Context, key notekey.Key, text string) erro
 	}
 	n.early.Delete(key)
 	return err
+}
+
+// StoreNotes stores what the plugins have noted while the job was planned. The job must have been recorded since.
+func (p *Prepared) StoreNotes(ctx context.Context) error {
+	notes := p.common.JobNotes.(*earlyNotes)
+	for key, text := range notes.early.Range {
+		if err := notes.Set(ctx, key.(notekey.Key), text.(string)); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -2,7 +2,6 @@ package cdc
 
 import (
 	"cmp"
-	"context"
 	"regexp"
 	"slices"
 	"strings"
@@ -141,7 +140,7 @@ func skippedOperations(opts *option.Values) []string {
 }
 
 // excludedColumns returns the function that reports whether a column is left out, or nil if none is.
-func excludedColumns(ctx context.Context, job plugin.Job, opts *option.Values) (func(*record.Schema, string) bool, error) {
+func excludedColumns(opts *option.Values, known *knownOrigins) (func(*record.Schema, string) bool, error) {
 	d := opts.Object("debezium")
 	if d == nil {
 		return nil, nil
@@ -168,19 +167,15 @@ func excludedColumns(ctx context.Context, job plugin.Job, opts *option.Values) (
 		matches := pattern.MatchString(shortName(o.Table)+"."+o.Column) || pattern.MatchString(o.Table.String()+"."+o.Column)
 		return matches == (key == exclude)
 	}
-	saved, err := SavedTables(ctx, job)
-	logged := byName(saved) // the catalog does not know the origins
+	known.listed = excludes
 	return func(t *record.Schema, column string) bool {
 		isKey := t.PrimaryKey != nil && slices.Contains(t.PrimaryKey.Columns, column)
 		if excludes(origin{t.Path, column}) {
 			return key == exclude || !isKey
 		}
-		if older := logged[t.Table()]; older != nil && t.Options[originsOption] == "" {
-			t = older
-		}
-		from, renamed := originsOf(t)[column]
+		from, renamed := known.of(t)[column]
 		return renamed && !isKey && excludes(from)
-	}, err
+	}, nil
 }
 
 // shortName returns the name of a table in the options of Debezium.

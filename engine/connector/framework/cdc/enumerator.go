@@ -61,6 +61,7 @@ type enumerator struct {
 
 	confirmed bool            // Replica.AwaitPrimary has succeeded
 	swappable map[string]bool // by table, the last result of canSwap
+	excluding string          // see noteExclusions
 	progress
 }
 
@@ -99,7 +100,9 @@ func (e *enumerator) start(ctx context.Context) (err error) {
 	if e.source.handed != nil && e.task.First == 0 {
 		return e.startAtHandover(ctx)
 	}
-	e.Tables = e.source.capture.Tables()
+	if e.Tables, err = e.withNotedOrigins(ctx, e.source.capture.Tables()); err != nil {
+		return err
+	}
 	preview := e.task.First != 0
 	if !preview { // a preview reads only the tables
 		if e.From.Offset, err = e.source.db.Prepare(ctx, e.Tables); err != nil {
@@ -212,6 +215,9 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 	}
 	if e.Next != nil {
 		if err := e.noteSection(ctx); err != nil {
+			return plugin.Discovery{}, err
+		}
+		if err := e.noteExclusions(ctx); err != nil {
 			return plugin.Discovery{}, err
 		}
 		split, err := e.issueSection()

@@ -78,17 +78,22 @@ func (s *source) keepLikelyExcluded(before, after *record.Schema, to report.Repo
 	origins := originsOf(out)
 	for _, c := range renames {
 		if _, excluded := origins[c.Column.Name]; excluded {
-			to(report.Difference{
-				Code:    report.ColumnOmitted,
-				Table:   after.Table(),
-				Column:  c.Column.Name,
-				Cause:   "a column has taken the place of an excluded one and may be the same, so it is left out",
-				Remedy:  "if it is another column, remove the old name from the column list, and restore the job",
-				Example: schemadiff.Describe([]record.ColumnChange{c}),
-			})
+			to(takenForExcluded(after, c))
 		}
 	}
 	return out
+}
+
+// takenForExcluded describes a column of t that is left out because of a rename.
+func takenForExcluded(t *record.Schema, rename record.ColumnChange) report.Difference {
+	return report.Difference{
+		Code:    report.ColumnOmitted,
+		Table:   t.Table(),
+		Column:  rename.Column.Name,
+		Cause:   "a column has taken the place of an excluded one and may be the same, so it is left out",
+		Remedy:  "if it is another column, remove the old name from the column list, and restore the job",
+		Example: schemadiff.Describe([]record.ColumnChange{rename}),
+	}
 }
 
 // withExclusions returns the Schema of a Columns event for t, in which the excluded columns of t stay excluded.

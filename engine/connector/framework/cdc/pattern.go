@@ -54,7 +54,11 @@ func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, c Cata
 	if err := checkUnsupported(job, opts); err != nil {
 		return nil, nil, err
 	}
-	excluded, err := excludedColumns(ctx, job, opts)
+	origins := new(knownOrigins)
+	excluded, err := excludedColumns(opts, origins)
+	if err == nil && excluded != nil {
+		err = origins.load(ctx, job)
+	}
 	if err != nil {
 		return nil, nil, err
 	}
@@ -97,6 +101,9 @@ func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, c Cata
 			return missing(err) && (p != nil || job.Started), err
 		}
 		checkExcluded(opts, capture)
+		if err := origins.pass(ctx, job, capture); err != nil {
+			return false, err
+		}
 		return p.missesTable(missing), nil
 	})
 	if !listed {

@@ -1,0 +1,75 @@
+//go:build cdc
+
+package resync
+
+import (
+	"testing"
+
+	"seikan/appliance/testbed"
+)
+
+const (
+	accounts         = "CREATE TABLE accounts (id int PRIMARY KEY, pin int, age int); INSERT INTO accounts VALUES (1, 1234, 30)"
+	excludePin       = `debezium { column.exclude.list = ".*[.]pin" }`
+	accountsInTarget = "SELECT * FROM accounts ORDER BY id"
+)
+
+func TestANewRunExcludesARenamedColumn(t *testing.T) {
+	eachWay(t, "mysql", func(j *job) {
+		resubmit := func(changes string) {
+			j.seikan("jobs", "stop", "resync")
+			<-j.process.Ended
+			j.source.run(changes)
+			j.target.run("DROP TABLE accounts")
+			j.start()
+		}
+		j.source.run(accounts)
+		j.tables = "accounts"
+		j.options = "schema-changes.enabled = true, " + excludePin
+		j.start()
+		j.has(accountsInTarget, "1 30")
+
+		resubmit("ALTER TABLE accounts RENAME COLUMN pin TO code; ALTER TABLE accounts ADD level int DEFAULT 7")
+		j.has(accountsInTarget, "1 30 7")
+		j.logs("taken the place of an excluded one")
+		j.state("accounts", "following")
+		j.restart()
+		// Only the log shows that this is the same column.
+		j.source.run("ALTER TABLE accounts RENAME COLUMN code TO word; INSERT INTO accounts VALUES (2, 1234, 40, 8);" +
+			j.source.either("ALTER TABLE accounts ALTER word TYPE text;", "ALTER TABLE accounts MODIFY word text;") +
+			"INSERT INTO accounts VALUES (3, '1234', 50, 9)")
+		j.has(accountsInTarget, "1 30 7, 2 40 8, 3 50 9")
+
+		resubmit("DELETE FROM accounts WHERE id > 1")
+		j.has(accountsInTarget, "1 30 7")
+	})
+}
+
+func TestANewSnapshotExcludesARenamedColumn(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "postgres", "postgres")
+	j.source.run(accounts)
+	j.tables = "accounts"
+	j.env = "job.mode = BATCH"
+	copies := func(options, want string) {
+		t.Helper()
+		j.options = "startup.mode = snapshot-only, " + options
+		j.target.run("DROP TABLE IF EXISTS accounts")
+		out, err := testbed.Command(t, j.dir, "run", j.file()).CombinedOutput()
+		if got, _ := j.target.try(accountsInTarget); got != want || err != nil {
+			t.Fatalf("the target has %q, want %q: %v\n%s", got, want, err, out)
+		}
+	}
+	copies(excludePin, "1 30")
+	j.source.run("ALTER TABLE accounts RENAME COLUMN pin TO code")
+	copies(excludePin, "1 30")
+	j.source.run("ALTER TABLE accounts RENAME COLUMN code TO word; ALTER TABLE accounts ALTER word TYPE text")
+	copies(excludePin, "1 30")
+
+	const excludeAge = `debezium { column.exclude.list = ".*[.]age" }`
+	copies(excludeAge, "1 1234")
+	j.source.run("ALTER TABLE accounts DROP age")
+	copies(excludeAge, "1 1234")
+	j.source.run("ALTER TABLE accounts ADD level int DEFAULT 7")
+	copies(excludeAge, "1 1234 7")
+}
