@@ -184,6 +184,9 @@ func ExcludedColumns(pipeline int) Key { return key("excluded columns %d", pipel
 // NewestSection is a JSON object with the number and the start of the section of the log that a job reads from a borrowed slot.
 func NewestSection(pipeline int) Key { return key("newest section %d", pipeline) }
 
+// SkippedTable is "true" if the source does not read a table, because its only sink would get the rows twice.
+func SkippedTable(pipeline int, table string) Key { return key("skipped table %d %s", pipeline, table) }
+
 // AdvancedRecords is "true" once a pipeline with cursors has raised its serials before a checkpoint that counts on written rows.
 func AdvancedRecords(pipeline int) Key { return key("advanced records %d", pipeline) }
 

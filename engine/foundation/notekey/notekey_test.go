@@ -44,6 +44,7 @@ func TestStoredKeysNeverChange(t *testing.T) {
 		{LostTarget(1, "a"), "note:lost target 1 a"},
 		{GuardedPass(1, "TABLE"), "note:guarded pass 1 TABLE"},
 		{ExcludedColumns(1), "note:excluded columns 1"},
+		{SkippedTable(1, "TABLE"), "note:skipped table 1 TABLE"},
 		{NewestSection(1), "note:newest section 1"},
 		{FormerTarget("FORMER", "NAMED"), "note:former target FORMER for NAMED"},
 		{JobFile(), "note:job file"},
