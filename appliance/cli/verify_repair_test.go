@@ -82,10 +82,9 @@ func TestARepairKeepsTheRowsOfARenamedJob(t *testing.T) {
 	h.output(0, "run", "old.conf", "-i", "from=second")
 	h.output(0, "run", "new.conf")
 	h.says(1, "only in the target", "verify", "unknown.conf")
-	for _, file := range []string{"new.conf", "unknown.conf"} {
-		h.says(0, "3 rows in the target, the rows of this run are equal", "verify", file, "--repair", "--yes")
-		h.expect("out.db", dailyNotes, "a,b,c")
-	}
+	h.says(0, "3 rows in the target, the rows of this run are equal", "verify", "new.conf", "--repair", "--yes")
+	h.says(1, "not deleted, because .*: 1 row", "verify", "unknown.conf", "--repair", "--yes")
+	h.expect("out.db", dailyNotes, "a,b,c")
 }
 
 func TestARefusedRepairShowsNoValuesWhateverTheRunsAreNamed(t *testing.T) {

@@ -59,7 +59,7 @@ func (p *Plan) RowsVary() bool {
 	return false
 }
 
-// ViewsMayVary reports whether a view that a source reads uses the clock, or has a query that the user may not see.
+// ViewsMayVary reports whether a view or a stored routine that a source reads uses the clock, or is not known.
 func (p *Plan) ViewsMayVary(ctx context.Context) (bool, error) {
 	for _, pipeline := range p.Pipelines {
 		if pipeline.Source.Selector == nil {

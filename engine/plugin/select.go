@@ -54,8 +54,8 @@ type Selector interface {
 	Select(table string, p RowSubset) (s Source, ok bool)
 	// CheckAllRowsVisible returns an error if a row that the source does not return from a table may still exist.
 	CheckAllRowsVisible(ctx context.Context, table string) error
-	// ViewQueries returns the queries of the views that the source reads, also through other views, as far as the database tells.
-	// The query is "" if the user may not see it.
+	// ViewQueries returns the SQL of the views and stored routines that the source reads, also through others. It has "" for SQL
+	// that is not known.
 	ViewQueries(ctx context.Context) ([]string, error)
 	// ChecksumForm returns a text that two columns share only if their equal checksums prove equal values, or "" if a checksum
 	// would not cover what the source reads from the column.

@@ -41,6 +41,10 @@ func PrintCompared(w io.Writer, r verify.Compared) error {
 	if r.Outside > 0 {
 		fmt.Fprintf(w, "not compared, because they may be from runs with other variables or dates: %s of the target\n", terminal.Counted(r.Outside, "row"))
 	}
+	if r.Kept > 0 {
+		fmt.Fprintf(w, "not deleted, because a view, a function or a variable may have chosen them in earlier runs: %s of the target; "+
+			"list them without --repair, and delete those that do not belong there\n", terminal.Counted(r.Kept, "row"))
+	}
 	printRejected(w, "source", r.SourceRejected)
 	printRejected(w, "target", r.TargetRejected)
 	if r.Changing > 0 {

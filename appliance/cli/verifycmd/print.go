@@ -73,6 +73,7 @@ type comparedView struct {
 	Rounded        []string         `json:"rounded,omitempty"`
 	Repeated       int64            `json:"repeated_keys,omitempty"`
 	Outside        int64            `json:"outside,omitempty"`
+	Kept           int64            `json:"kept,omitempty"`
 	SourceRejected int64            `json:"source_rejected,omitempty"`
 	TargetRejected int64            `json:"target_rejected,omitempty"`
 	Rows           []differenceView `json:"rows"`
@@ -107,6 +108,7 @@ func viewCompared(r verify.Compared) comparedView {
 	v.Rounded = r.Rounded
 	v.Repeated = r.Repeated
 	v.Outside = r.Outside
+	v.Kept = r.Kept
 	v.SourceRejected = r.SourceRejected.Rows
 	v.TargetRejected = r.TargetRejected.Rows
 	for _, row := range r.Rows {

@@ -3,6 +3,7 @@
 package wholedatabase
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -24,6 +25,92 @@ func TestP15CustomSQLDeletesNoRowsThatTheJobHasYetToRead(t *testing.T) {
 
 			seikan(t, t.TempDir(), 0, "run", renewing(direct, "--query", "SELECT 2 AS season, price FROM prices WHERE season = 1 OR season = 0"))
 			d.expect("SELECT * FROM prices ORDER BY season", "1 10, 2 10")
+		})
+	}
+}
+
+// deleting returns a job that runs custom_sql, and then writes the rows of a query to the table prices.
+func deleting(t *testing.T, d database, customSQL, query string) string {
+	t.Helper()
+	return ownDatabaseJob(t, d, query, fmt.Sprintf("data_save_mode = CUSTOM_PROCESSING, custom_sql = %q", customSQL))
+}
+
+func ownDatabaseJob(t *testing.T, d database, query, writing string) string {
+	t.Helper()
+	address := fmt.Sprintf("url = %q", "jdbc:sqlite:"+d.file())
+	if !strings.HasPrefix(d.url, "sqlite:") {
+		address = d.jdbc()
+	}
+	return jobFile(t, fmt.Sprintf(`env {}
+source { Jdbc { %[1]s, query = %[2]q } }
+sink { Jdbc { %[1]s, generate_sink_sql = true, table = prices, %[3]s } }`, address, query, writing))
+}
+
+func TestP15CustomSQLAndTheSourceMayJoinOtherTables(t *testing.T) {
+	t.Parallel()
+	const (
+		plain  = "DELETE FROM prices WHERE season = 2"
+		with   = "WITH old AS (SELECT id FROM seasons WHERE stale = 1) DELETE FROM prices WHERE season IN (SELECT id FROM old)"
+		joined = "SELECT 2 AS season, p.price FROM seasons s JOIN prices p ON p.season = s.id WHERE s.stale = "
+		using  = "DELETE FROM prices USING prices JOIN seasons s ON s.id = prices.season WHERE s.stale = 1"
+	)
+	for kind, deletes := range map[string][]string{
+		"postgres": {"DELETE FROM prices x USING seasons s WHERE s.id = x.season AND s.stale = 1",
+			"WITH gone AS (" + plain + " RETURNING *) SELECT count(*) FROM gone"},
+		"mysql":   {with, using},
+		"mariadb": {"DELETE x FROM prices x JOIN seasons s ON s.id = x.season AND s.stale = 1"},
+		"sqlite":  {plain, with},
+	} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			d := newDatabase(t, kind, `CREATE TABLE prices (season int, price int); INSERT INTO prices VALUES (1, 10), (2, 0);
+				CREATE TABLE seasons (id int, stale int); INSERT INTO seasons VALUES (1, 0), (2, 1)`)
+			for _, customSQL := range deletes {
+				contains(t, seikan(t, t.TempDir(), 3, "run", deleting(t, d, customSQL, joined+"1")), readsItself)
+				seikan(t, t.TempDir(), 0, "run", deleting(t, d, customSQL, joined+"0"))
+				d.expect("SELECT * FROM prices ORDER BY season", "1 10, 2 10")
+			}
+			const changed = "SELECT s.id AS season, 7 AS price FROM seasons s LEFT JOIN prices p ON p.season = s.id " +
+				"WHERE s.stale = 1 AND coalesce(p.price, 0) <> 7"
+			seikan(t, t.TempDir(), 0, "run", deleting(t, d, plain, changed))
+			d.expect("SELECT * FROM prices ORDER BY season", "1 10, 2 7")
+		})
+	}
+}
+
+func TestP15AJobReplacesNoTableThatItReadsThroughAFunction(t *testing.T) {
+	t.Parallel()
+	const inMySQL = `CREATE FUNCTION own() RETURNS int READS SQL DATA RETURN (SELECT max(price) FROM prices);
+		CREATE FUNCTION outermost() RETURNS int READS SQL DATA RETURN own();
+		CREATE FUNCTION other() RETURNS int READS SQL DATA RETURN (SELECT max(prices) FROM offers GROUP BY id, prices)`
+	const inPostgres = `CREATE FUNCTION own() RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT max(price) FROM prices); END';
+		CREATE FUNCTION outermost() RETURNS int RETURN own();
+		CREATE FUNCTION other() RETURNS int LANGUAGE sql AS 'WITH prices AS (SELECT prices FROM offers) SELECT * FROM prices';
+		CREATE FUNCTION first_of(name text, OUT n int) LANGUAGE plpgsql AS $$ BEGIN EXECUTE 'SELECT * FROM ' || name INTO n; END $$`
+	for kind, c := range map[string]struct {
+		functions       string
+		refused, others []string
+	}{
+		"postgres": {inPostgres, []string{"outermost()", "first_of('prices')"}, []string{"first_of('offers')", "other()"}},
+		"mysql":    {inMySQL, []string{"outermost()"}, []string{"other()"}},
+		"mariadb":  {inMySQL, []string{"outermost()"}, []string{"other()"}},
+	} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			d := newDatabase(t, kind, `CREATE TABLE prices (price int); INSERT INTO prices VALUES (10), (20);
+				CREATE TABLE offers (id int, prices int); INSERT INTO offers VALUES (5, 5); `+c.functions)
+			replacing := func(call string) string {
+				return ownDatabaseJob(t, d, "SELECT "+call+" AS price", "data_save_mode = DROP_DATA")
+			}
+			for _, call := range c.refused {
+				contains(t, seikan(t, t.TempDir(), 3, "run", replacing(call)), readsItself)
+			}
+			contains(t, seikan(t, t.TempDir(), 3, "run", deleting(t, d, "TRUNCATE TABLE prices", "SELECT own() AS price")), readsItself)
+			d.expect("SELECT * FROM prices ORDER BY price", "10, 20")
+			for _, call := range c.others {
+				seikan(t, t.TempDir(), 0, "run", replacing(call))
+				d.expect("SELECT * FROM prices", "5")
+			}
 		})
 	}
 }

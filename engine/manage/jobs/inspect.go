@@ -116,8 +116,13 @@ func (i *Inspection) Compare(ctx context.Context, o verify.Options) (_ *verify.C
 		o.Wait = verify.DefaultWait(i.Plan)
 	}
 	of := savedjob.Compared{JobID: i.subject.Run.ID, Path: i.subject.Path}
-	if o.Partial, err = i.lineage(ctx).IsPartial(ctx, of, o.Repair); err != nil {
+	if o.Partial, err = i.lineage(ctx).IsPartial(ctx, of, false); err != nil {
 		return nil, err
+	}
+	if o.Repair && !o.Partial {
+		if o.KeepsExtra, err = i.lineage(ctx).IsPartial(ctx, of, true); err != nil {
+			return nil, err
+		}
 	}
 	if o.Repair {
 		o.CheckRepair = i.checkRepair

@@ -30,6 +30,9 @@ type Options struct {
 	// Partial says that other runs write other rows to the same targets. The rows that only a target has are then counted as
 	// Result.Outside, and a repair keeps them.
 	Partial bool
+	// KeepsExtra says that the rows that only a target has may or may not be those of other runs. A repair keeps them, and they
+	// are a difference, see Result.Kept.
+	KeepsExtra bool
 	// CheckRepair returns why no target may be repaired, or nil. It is asked after the comparison and again before a repair, because
 	// the job may change meanwhile. It may be nil.
 	CheckRepair func(context.Context) error
@@ -378,7 +381,8 @@ func openTarget(
 	if w.OtherFields != "" {
 		table.expectNoOtherFields(columns.Index(w.OtherFields))
 	}
-	table.partial = o.Partial
+	table.partial = o.Partial || o.KeepsExtra
+	table.keepsExtra = o.KeepsExtra
 	if o.Wait > 0 || o.Repair {
 		table.maxKeys = max(table.maxKeys, heldKeys)
 	}

@@ -63,7 +63,7 @@ func (c *Comparison) Record(began time.Time, repaired bool, err error) Record {
 			TargetRows: r.Target,
 			Missing:    r.Missed + r.Repeated + r.SourceRejected.Rows,
 			Changed:    r.Changed,
-			Extra:      r.Extra,
+			Extra:      r.Extra + r.Kept,
 			Outside:    r.Outside,
 			Changing:   r.Changing,
 			More:       r.More || r.TargetRejected.Rows > 0,

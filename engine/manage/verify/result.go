@@ -23,13 +23,15 @@ type Result struct {
 	Repeated int64
 	// Outside is the number of rows that only the target has, with Options.Partial. They are not included in Target.
 	Outside int64
+	// Kept is the number of rows that only the target has, with Options.KeepsExtra. They are included in Target, and not in Extra.
+	Kept int64
 	// SourceRejected and TargetRejected are not included in Source and Target.
 	SourceRejected, TargetRejected Rejected
 }
 
 // Equal reports whether the target has all rows of the source and no others.
 func (r *Result) Equal() bool {
-	return r.Differing == 0 && !r.More && r.Source == r.Target && r.Repeated+r.SourceRejected.Rows+r.TargetRejected.Rows == 0
+	return r.Differing == 0 && !r.More && r.Source == r.Target && r.Kept+r.Repeated+r.SourceRejected.Rows+r.TargetRejected.Rows == 0
 }
 
 // Row is a row that differs.
@@ -126,6 +128,10 @@ func (t *Table) Result() *Result {
 	r := t.result
 	r.Differing = t.unremembered + int64(len(t.suspects))
 	r.Rows = nil
+	if t.keepsExtra {
+		r.Kept, r.Outside = r.Outside, 0
+		r.Target += r.Kept
+	}
 	shown := make([][]Row, 0, len(t.suspects))
 	for _, s := range t.suspects {
 		switch {

@@ -47,6 +47,7 @@ type Table struct {
 	columns          []column
 	updates          bool  // later rows replace earlier ones with the same key
 	partial          bool  // see Options.Partial
+	keepsExtra       bool  // see Options.KeepsExtra
 	limit            int   // the most keys with values in the result
 	maxKeys          int   // the most keys to remember
 	maxRows          int64 // heldRows

@@ -37,8 +37,9 @@ type Native interface {
 	// It is called for the target too: an object exists there if one has the same kind, name and table.
 	Objects(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (*Objects, error)
 
-	// Views returns a query for the definition of each view that some names may stand for. names is a list of expressions in
-	// lower case, which may also name schemas. A definition is empty if the user may not see it.
+	// Views returns a query for each view and stored routine that some names may stand for: its definition, the name if it is a
+	// routine, and as SQL the schemas in which the routine finds tables, unless they are those of the session. names is a list of
+	// expressions in lower case, which may also name schemas. A definition is empty if the user may not see it, or if it is no SQL.
 	Views(names string) string
 
 	// Triggers returns the triggers of some tables and their partitions, with a number of queries that does not grow with the

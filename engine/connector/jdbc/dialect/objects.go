@@ -188,6 +188,9 @@ type ObjectRelational interface {
 	// CopyLargeObjects copies the large objects that the target lacks, under the same IDs. It returns the IDs of those that the
 	// source's user may not read, and of those that have other contents in the target.
 	CopyLargeObjects(ctx context.Context, from, to *sql.Conn) (unreadable, different []string, err error)
+	// Opened runs a query without changing anything, and returns the tables that it has read, also inside functions. It returns
+	// none if the query fails or is slow. conn must have no transaction.
+	Opened(ctx context.Context, conn *sql.Conn, query string) ([]record.TablePath, error)
 	// Owns reports whether a table is a stored one that the user may alter.
 	Owns(ctx context.Context, conn *sql.Conn, path record.TablePath) (bool, error)
 }

@@ -78,7 +78,7 @@ func (s *sink) effect() source.Effect {
 // findEmptiedSources finds the tables that custom_sql would empty before the source reads them.
 func (v *survey) findEmptiedSources(ctx context.Context) error {
 	d := v.first.Dialect
-	to := source.Destination{Dialect: d, Config: v.first.c, Conn: v.conn, Effect: source.Updates}
+	to := source.Destination{Dialect: d, Config: v.first.c, Conn: v.conn, Effect: source.Empties}
 	for _, s := range v.sinks {
 		for _, name := range sqltext.EmptiedTables(sqltext.Scan(s.customSQL, d.Traits().Flavor)) {
 			if path := pathInSQL(d, name); !slices.Contains(to.Tables, path) {
@@ -104,17 +104,17 @@ func (v *survey) findEmptiedSources(ctx context.Context) error {
 // findDeletedInput finds out whether custom_sql would delete rows of a target that the source has yet to read, and so could not
 // write again.
 func (v *survey) findDeletedInput(ctx context.Context, s *sink) error {
-	conditions := sqltext.DeleteConditions(sqltext.Scan(s.customSQL, s.Dialect.Traits().Flavor), s.Path.Table)
-	if conditions == nil {
+	deletions := sqltext.Deletions(s.customSQL, s.Dialect.Traits().Flavor, s.Path.Table)
+	if deletions == nil {
 		return nil
 	}
 	from := nativeSource(v.request.Source)
-	to := source.Destination{Dialect: s.Dialect, Config: s.c, Conn: v.conn, Tables: []record.TablePath{s.Path}, Effect: source.Appends}
+	to := source.Destination{Dialect: s.Dialect, Config: s.c, Conn: v.conn, Tables: []record.TablePath{s.Path}, Effect: source.Updates}
 	if read, err := from.ReadsOf(ctx, to); err != nil || read == nil {
 		return err
 	}
-	for _, condition := range conditions {
-		reads, err := from.ReadsRows(ctx, s.Path, condition.In(s.customSQL))
+	for _, deletion := range deletions {
+		reads, err := from.ReadsRows(ctx, s.Path, deletion)
 		if err != nil {
 			return err
 		}

@@ -32,7 +32,8 @@ type Effect uint8
 // The effects.
 const (
 	Replaces Effect = iota // any use of the table counts as reading it
-	Updates                // a use in the WHERE clause does not count
+	Empties                // a use in the WHERE clause does not count
+	Updates                // nor does one in a stored routine
 	Appends                // the table counts only if the query uses no other
 )
 
@@ -106,7 +107,7 @@ func (s *Source) originsIn(ctx context.Context, conn *sql.Conn, to Destination) 
 	return origins, err
 }
 
-// readTables returns the tables that the source names, and the stored tables behind its views and queries.
+// readTables returns the tables that the source names, and the stored tables behind its views, queries and routines.
 func (s *Source) readTables(ctx context.Context, conn *sql.Conn, effect Effect) (paths []record.TablePath, _ error) {
 	for _, t := range s.tables {
 		if t.info != nil {
@@ -123,7 +124,14 @@ func (s *Source) readTables(ctx context.Context, conn *sql.Conn, effect Effect) 
 			paths = append(paths, behind...)
 		}
 	}
-	return paths, nil
+	if effect != Replaces && effect != Empties {
+		return paths, nil
+	}
+	inRoutines, err := s.tablesOfRoutines(ctx, conn, effect == Empties)
+	if retry.IsPermanent(err) { // the user may not ask
+		return paths, nil
+	}
+	return append(paths, inRoutines...), err
 }
 
 func (s *Source) tablesBehind(ctx context.Context, conn *sql.Conn, t *table, withoutFilter bool) ([]record.TablePath, error) {

@@ -27,6 +27,9 @@ func EmptiedTables(script Tokens) (names []Tokens) {
 		end := script.Find(";")
 		statement := script[:end]
 		script = script[min(end+1, len(script)):]
+		if _, rest := WithClause(statement); rest.At(0).Is("DELETE") {
+			statement = rest
+		}
 		deletesAll := statement.At(0).Is("DELETE") && statement.Find("WHERE", "JOIN", "LIMIT") == len(statement)
 		drops := statement.At(0).Is("DROP") && statement.At(1).Is("TABLE")
 		if !deletesAll && !drops && !statement.At(0).Is("TRUNCATE") {
@@ -40,24 +43,6 @@ func EmptiedTables(script Tokens) (names []Tokens) {
 		}
 	}
 	return names
-}
-
-// DeleteConditions returns the conditions by which a script deletes rows of a table.
-func DeleteConditions(script Tokens, table string) (conditions []Tokens) {
-	for len(script) > 0 {
-		end := script.Find(";")
-		statement := script[:end]
-		script = script[min(end+1, len(script)):]
-		if !statement.At(0).Is("DELETE") {
-			continue
-		}
-		name := leadingName(statement[1:])
-		_, condition := Selection(statement)
-		if condition != nil && strings.EqualFold(name.At(len(name)-1).Name(), table) {
-			conditions = append(conditions, condition)
-		}
-	}
-	return conditions
 }
 
 // Selection returns what follows the first FROM of a statement, and the condition of its WHERE clause. Either is nil if it is missing.
