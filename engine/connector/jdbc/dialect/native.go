@@ -46,6 +46,9 @@ type Native interface {
 	// tables. Some of the tables may not exist. All sessions get the triggers in the same order.
 	Triggers(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]TableTrigger, error)
 
+	// TriggerTexts returns the triggers that fire for some tables, as far as the user may see them.
+	TriggerTexts(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]TriggerText, error)
+
 	// ForeignKeys returns the keys that the session enforces and whose child or parent is among some tables.
 	ForeignKeys(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]ForeignKey, error)
 	// Orphan reports whether a row was refused because the row that it refers to is missing.

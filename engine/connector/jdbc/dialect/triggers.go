@@ -26,6 +26,13 @@ type TableTrigger struct {
 // About returns the kind and the name, such as "trigger audit".
 func (t TableTrigger) About() string { return string(t.Kind) + " " + t.Name }
 
+// TriggerText is what a trigger does.
+type TriggerText struct {
+	Table int // its position among the tables that were asked for
+	Name  string
+	SQL   string // for sqltext.ReadTrigger
+}
+
 // TriggerHider is a Native dialect that shows triggers only to users with a privilege.
 type TriggerHider interface {
 	// TriggerGrant returns the privilege without which the triggers of a table are not listed, or "" if the user has it.

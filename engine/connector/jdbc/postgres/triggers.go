@@ -42,3 +42,18 @@ func (d server) Triggers(ctx context.Context, conn *sql.Conn, tables []record.Ta
 	})
 	return out, err
 }
+
+// TriggerTexts implements dialect.Native. A function in C, such as moddatetime, is taken to set the column that its first
+// argument names, and one in another language to set any.
+func (d server) TriggerTexts(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (out []dialect.TriggerText, _ error) {
+	const list = `SELECT r.n, t.tgname, pg_get_triggerdef(t.oid) || '; ' || CASE WHEN l.lanname = 'plpgsql' THEN p.prosrc
+    WHEN l.lanname IN ('c', 'internal') THEN 'NEW.' || quote_ident(split_part(encode(t.tgargs, 'escape'), chr(92) || '000', 1)) || ' := 0'
+    ELSE 'NEW := 0' END
+FROM ` + namedTables + ` JOIN pg_trigger t ON t.tgrelid = r.oid AND NOT t.tgisinternal
+JOIN pg_proc p ON p.oid = t.tgfoid JOIN pg_language l ON l.oid = p.prolang
+WHERE t.tgenabled = 'A' OR t.tgenabled = CASE current_setting('session_replication_role') WHEN 'replica' THEN 'R' ELSE 'O' END`
+	err := dialect.Texts(ctx, conn, d, list, []any{d.nameArray(tables)}, func(row []string) {
+		out = append(out, dialect.TriggerText{Table: number(row[0]), Name: row[1], SQL: row[2]})
+	})
+	return out, err
+}

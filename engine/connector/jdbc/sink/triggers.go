@@ -135,6 +135,10 @@ func (j *joined) checkTriggers(ctx context.Context, conn *sql.Conn, to report.Re
 		return err
 	}
 	set.report(to)
+	if set, err = findSettingTriggers(ctx, conn, j.tables); err != nil {
+		return err
+	}
+	set.report(to)
 	j.checked.Store(true)
 	return nil
 }

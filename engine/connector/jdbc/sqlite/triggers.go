@@ -32,3 +32,14 @@ FROM sqlite_schema WHERE type = 'trigger' ORDER BY rowid`
 	})
 	return out, err
 }
+
+// TriggerTexts implements dialect.Native. It omits the triggers of views, which are the only way to write them.
+func (d files) TriggerTexts(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (out []dialect.TriggerText, _ error) {
+	triggers, err := d.Triggers(ctx, conn, tables)
+	for _, t := range triggers {
+		if t.Resume != "" {
+			out = append(out, dialect.TriggerText{Table: t.Table, Name: t.Name, SQL: t.Resume})
+		}
+	}
+	return out, err
+}
