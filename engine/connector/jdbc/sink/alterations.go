@@ -40,7 +40,7 @@ func columnExample(table, column, declared string) string {
 	return fmt.Sprintf("%s.%s is %s", table, column, declared)
 }
 
-// findInserted describes the table of a custom query that is a plain INSERT, as the sink that would write it.
+// findInserted describes the table in which a custom query stores its parameters, as the sink that would write it.
 func (w *tableWriter) findInserted(ctx context.Context) {
 	if w.s.own == nil || dialect.IsBridged(w.d) || (w.inserted != nil && w.inserted.Input == w.s.Input) {
 		return
@@ -49,12 +49,18 @@ func (w *tableWriter) findInserted(ctx context.Context) {
 	w.inserted = &inserted
 	path, names, _, plain := w.s.own.inserts(w.d, len(w.s.Input.Columns))
 	if !plain {
+		path = w.s.own.writtenTable(w.d)
+	}
+	if path.Table == "" {
 		return
 	}
 	inserted.Path = path
 	inserted.Columns = names
 	inserted.rounding = plugin.RoundAllow
 	inserted.Info, _ = w.d.Describe(ctx, w.conn, path) // the statement will show what is wrong with the table
+	if !plain && inserted.Info != nil {
+		inserted.Columns = w.s.own.storedColumns(w.d, inserted.Info, len(w.s.Input.Columns))
+	}
 }
 
 // findAlterations returns those of the table that gets the buffered rows.
