@@ -104,6 +104,9 @@ type ReadBackConfig struct {
 	Zone *time.Location
 	// Inherited is Job.Inherited for the source.
 	Inherited InheritedRows
+
+	// DeletingSink, unless nil, is RepairableSink.RepairSink for deletes whose key columns have the types of the target.
+	DeletingSink func(input *record.Schema) (Sink, error)
 }
 
 // InheritedRows says which rows of inheriting tables a source reads as those of their parent.

@@ -61,16 +61,3 @@ func TestValuesThatAnApplicationKeepsInItsOwnWayAreCopied(t *testing.T) {
 		target.refuses("INSERT INTO users (id, email) VALUES (2, 'a@example.com')", "duplicate")
 	}
 }
-
-func TestARepairDeletesNoRowWithAnotherSpellingOfTheKey(t *testing.T) {
-	t.Parallel()
-	source := newDatabase(t, "postgres", `CREATE TABLE texts (id int PRIMARY KEY); INSERT INTO texts VALUES (7);
-		CREATE TABLE floats (id real PRIMARY KEY); INSERT INTO floats VALUES (1.5)`)
-	target := newDatabase(t, "postgres", `CREATE TABLE texts (id text PRIMARY KEY); INSERT INTO texts VALUES ('7'), ('07');
-		CREATE TABLE floats (id float8 PRIMARY KEY); INSERT INTO floats VALUES (1.5), (1.50000000001)`)
-	for _, table := range []string{"texts", "floats"} {
-		job := printedJob(t, "", source.url+"/"+table, target.url+"/"+table, "--key", "id")
-		contains(t, seikan(t, t.TempDir(), 1, "verify", job, "--repair", "--yes"), "delete the row yourself")
-		target.expect("SELECT count(*) FROM "+table, "2")
-	}
-}

@@ -83,6 +83,8 @@ type target struct {
 	checksums    *checksums  // nil if all rows must be read
 	active       bool
 
+	deletingSink func(*record.Schema) (plugin.Sink, error) // see plugin.ReadBackConfig
+
 	keepsLocalTimes bool // the sink writes some instants as local times, see plugin.ZoneKeeper
 }
 
@@ -267,6 +269,7 @@ func (c *Comparison) findOrOpen(
 		return nil, advice.Errorf("%s: %w", advice.Vertex(sink.Action), err)
 	}
 	t.identity = identity
+	t.deletingSink = written.DeletingSink
 	t.table.lacking.merges = sink.Factory.Upserts == plugin.MergesDocuments && written.OtherFields == ""
 	t.keepsLocalTimes = len(zones.kept) > 0
 	t.chooseSinks(st.ResolvedSink, len(o.Keys) > 0)

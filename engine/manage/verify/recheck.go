@@ -2,7 +2,6 @@ package verify
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -79,9 +78,11 @@ func (c *Comparison) lookAt(ctx context.Context, t *target, keys []uint64) error
 		if err == nil {
 			t.table.settle()
 		}
-		if !errors.Is(err, errCompareWhole) {
+		if err == nil || ctx.Err() != nil {
 			return err
 		}
+		// One side may refuse a key of the other, such as a number beyond its type. Any other error happens again.
+		t.table.dropRows()
 		t.parts = nil
 		t.table.beginLook(keys)
 	}

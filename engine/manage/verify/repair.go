@@ -138,7 +138,9 @@ func (c *Comparison) repair(ctx context.Context, t *target, task plugin.Task) (e
 
 // writeCorrections writes the corrections of the rows that the last look has kept.
 func (t *target) writeCorrections(ctx context.Context, task plugin.Task, w plugin.Writer) error {
-	batches, err := t.table.corrections(ctx, t.input)
+	batches, err := t.table.corrections(ctx, t.input, func(b *record.Batch, keep []bool) error {
+		return t.deleteByOwnKeys(ctx, task, b, keep)
+	})
 	defer func() {
 		for _, b := range batches {
 			b.Release()
@@ -216,8 +218,11 @@ func (t *Table) dropRows() {
 	}
 }
 
-// corrections returns the changes that make the kept rows of the target equal to those of the source, deletes first.
-func (t *Table) corrections(ctx context.Context, input *record.Schema) (out []*record.Batch, err error) {
+// corrections returns the changes that make the kept rows of the target equal to those of the source, deletes first. It passes
+// the rows to deleteApart that input cannot express the keys of.
+func (t *Table) corrections(
+	ctx context.Context, input *record.Schema, deleteApart func(b *record.Batch, keep []bool) error,
+) (out []*record.Batch, err error) {
 	defer t.dropRows()
 	for _, b := range t.target.kept {
 		t.target.hashBatch(t, b)
@@ -227,11 +232,18 @@ func (t *Table) corrections(ctx context.Context, input *record.Schema) (out []*r
 			keep[i] = s != nil && s.source == 0
 		}
 		deletes, err := t.deletes(input, b, keep)
-		if err != nil {
-			return out, err
+		if err == nil {
+			err = t.checkDeletes(ctx, deletes, keep)
+			if err == nil {
+				out = append(out, deletes)
+				continue
+			}
+			deletes.Release()
 		}
-		out = append(out, deletes)
-		if err := t.checkDeletes(ctx, deletes, keep); err != nil {
+		if errors.Is(err, errUnwritableKey) {
+			err = deleteApart(b, keep)
+		}
+		if err != nil {
 			return out, err
 		}
 	}

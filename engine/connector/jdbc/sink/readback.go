@@ -33,6 +33,7 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	w.Name = "table " + path.String()
 	w.Block = &conf.Node{Kind: conf.Object, Pos: opts.Pos()}
 	w.Zone = s.c.Zone()
+	w.DeletingSink = func(input *record.Schema) (plugin.Sink, error) { return s.forInput(input).RepairSink() }
 	if traits := s.Dialect.Traits(); traits.Typed && s.Dialect.Abilities().Native != nil {
 		w.System = traits.System
 	}
