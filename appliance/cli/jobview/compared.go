@@ -34,6 +34,10 @@ func PrintCompared(w io.Writer, r verify.Compared) error {
 	if len(r.Rounded) > 0 {
 		fmt.Fprintf(w, "compared only with the lower precision of the target: %s\n", terminal.Printable(strings.Join(r.Rounded, ", ")))
 	}
+	if len(r.Ambiguous) > 0 {
+		fmt.Fprintf(w, "compared only as local times, some of which can be an hour off because the clocks go back: %s; "+
+			"copy and verify without a time zone in the URL\n", terminal.Printable(strings.Join(r.Ambiguous, ", ")))
+	}
 	if r.Repeated > 0 {
 		fmt.Fprintf(w, "not in the target, because a later row of the source has the same key (%s): %s\n",
 			terminal.Printable(strings.Join(r.Keys, ", ")), terminal.Counted(r.Repeated, "row"))

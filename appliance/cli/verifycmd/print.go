@@ -71,6 +71,7 @@ type comparedView struct {
 	Deletes        int64            `json:"deletes"`
 	NotCompared    []string         `json:"not_compared,omitempty"`
 	Rounded        []string         `json:"rounded,omitempty"`
+	Ambiguous      []string         `json:"ambiguous,omitempty"`
 	Repeated       int64            `json:"repeated_keys,omitempty"`
 	Outside        int64            `json:"outside,omitempty"`
 	Kept           int64            `json:"kept,omitempty"`
@@ -106,6 +107,7 @@ func viewCompared(r verify.Compared) comparedView {
 		Rows:        []differenceView{},
 	}
 	v.Rounded = r.Rounded
+	v.Ambiguous = r.Ambiguous
 	v.Repeated = r.Repeated
 	v.Outside = r.Outside
 	v.Kept = r.Kept

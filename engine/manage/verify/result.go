@@ -19,6 +19,8 @@ type Result struct {
 	More                   bool  // there may be more of them
 	Changing               int64 // number of keys that changed all the time and were not compared
 	Rows                   []Row // the first ones
+	// Ambiguous has the columns with instants that were compared as local times of an hour that repeats.
+	Ambiguous []string
 	// Repeated is the number of rows of the source that the target lacks because a later row with the same key replaces them.
 	Repeated int64
 	// Outside is the number of rows that only the target has, with Options.Partial. They are not included in Target.
@@ -128,6 +130,9 @@ func (t *Table) Result() *Result {
 	r := t.result
 	r.Differing = t.unremembered + int64(len(t.suspects))
 	r.Rows = nil
+	for _, i := range slices.Concat(t.source.ambiguous, t.target.ambiguous) {
+		r.Ambiguous = append(r.Ambiguous, t.columns[i].name)
+	}
 	if t.keepsExtra {
 		r.Kept, r.Outside = r.Outside, 0
 		r.Target += r.Kept

@@ -88,6 +88,8 @@ type side struct {
 	stored   []arrow.Array          // of the current batch, see convertSource and withoutKept
 	keys     []uint64               // of the current batch
 	hashes   []uint64
+
+	ambiguous []int // columns, see watchRepeatedHours
 }
 
 // sum is the number of rows in a bucket and the sum of their hashes, which does not depend on their order.

@@ -47,6 +47,11 @@ func (t *Table) compareInZones(zones sinkZones, input, source, target *record.Sc
 		in := input.Columns[t.source.index[i]]
 		kept := zones.kept[in.Name]
 		targetZone := zoneOf(t.target.types[i], target.Columns[t.target.index[i]])
+		if stored := target.Columns[t.target.index[i]]; in.Type.Kind == record.TimestampTZ {
+			t.target.watchRepeatedHours(i, stored.Zone)
+		} else if targetZone != nil {
+			t.source.watchRepeatedHours(i, in.Zone)
+		}
 		switch {
 		case t.columns[i].parsed:
 		case in.Zone != nil && targetZone != nil:
@@ -71,6 +76,22 @@ func (t *Table) compareInZones(zones sinkZones, input, source, target *record.Sc
 			t.source.hash[i] = rezoned(t.source.hash[i], time.UTC, zones.usual)
 		case t.target.types[i].Kind == record.TimestampTZ && local(&t.source, source, i):
 			t.target.hash[i] = rezoned(t.target.hash[i], time.UTC, zones.usual)
+		}
+	}
+}
+
+// watchRepeatedHours notes whether column i, which shows instants in a zone, has a local time that stands for two. zone may be nil.
+func (s *side) watchRepeatedHours(i int, zone *time.Location) {
+	if zone == nil || s.types[i].Kind != record.Timestamp || !fit.OffsetVaries(zone) {
+		return
+	}
+	hash, isClear := s.hash[i], fit.Unambiguous(zone)
+	s.hash[i] = func(times arrow.Array, rows []uint64) {
+		hash(times, rows)
+		for row := 0; row < times.Len() && !slices.Contains(s.ambiguous, i); row++ {
+			if times.IsValid(row) && !isClear(times, row) {
+				s.ambiguous = append(s.ambiguous, i)
+			}
 		}
 	}
 }
