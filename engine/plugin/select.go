@@ -57,6 +57,8 @@ type Selector interface {
 	// ViewQueries returns the SQL of the views and stored routines that the source reads, also through others. It has "" for SQL
 	// that is not known.
 	ViewQueries(ctx context.Context) ([]string, error)
+	// UndecodableColumns returns those of some columns of a table that have bytes for which the source returns a placeholder.
+	UndecodableColumns(ctx context.Context, table string, columns []string) ([]string, error)
 	// ChecksumForm returns a text that two columns share only if their equal checksums prove equal values, or "" if a checksum
 	// would not cover what the source reads from the column.
 	ChecksumForm(table, column string) string

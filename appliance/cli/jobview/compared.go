@@ -38,6 +38,10 @@ func PrintCompared(w io.Writer, r verify.Compared) error {
 		fmt.Fprintf(w, "compared only as local times, some of which can be an hour off because the clocks go back: %s; "+
 			"copy and verify without a time zone in the URL\n", terminal.Printable(strings.Join(r.Ambiguous, ", ")))
 	}
+	if len(r.Undecodable) > 0 {
+		fmt.Fprintf(w, "not compared, because they are read as question marks: the bytes outside the character set of %s; "+
+			"correct the values, or give the column the right character set\n", terminal.Printable(strings.Join(r.Undecodable, ", ")))
+	}
 	if r.Repeated > 0 {
 		fmt.Fprintf(w, "not in the target, because a later row of the source has the same key (%s): %s\n",
 			terminal.Printable(strings.Join(r.Keys, ", ")), terminal.Counted(r.Repeated, "row"))

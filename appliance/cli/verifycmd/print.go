@@ -103,7 +103,7 @@ func viewCompared(r verify.Compared) comparedView {
 		Inserts:     r.Missed,
 		Updates:     r.Changed,
 		Deletes:     r.Extra,
-		NotCompared: slices.Concat(r.Missing, r.Omitted),
+		NotCompared: slices.Concat(r.Missing, r.Omitted, r.Undecodable),
 		Rows:        []differenceView{},
 	}
 	v.Rounded = r.Rounded

@@ -25,3 +25,23 @@ func TestLocalTimesOfARepeatedHourAreNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestBytesOutsideACharacterSetAreNotTakenForEqual(t *testing.T) {
+	t.Parallel()
+	for _, server := range []string{"mysql", "mariadb"} {
+		d := newDatabase(t, server)
+		d.exec(t, "CREATE TABLE a (id int PRIMARY KEY, v varchar(9), w text) CHARSET cp1250", "CREATE TABLE b LIKE a",
+			"INSERT INTO a VALUES (1, 'ž?', 'ž?'), (2, '?', NULL)", "INSERT INTO b SELECT * FROM a")
+		compare := planned(t, copyJob(d.url, "a", "", d.url, "b", ""))
+		if r := compare(verify.Options{}).Results()[0]; !r.Equal() {
+			t.Errorf("%s, valid texts: %+v", server, r.Result)
+		}
+		for table, bytes := range map[string]string{"a": "81", "b": "83"} {
+			d.exec(t, "UPDATE "+table+" SET v = _cp1250 x'"+bytes+"' WHERE id = 2")
+			if r := compare(verify.Options{}).Results()[0]; r.Equal() || !slices.Equal(r.Undecodable, []string{"v"}) {
+				t.Errorf("%s, table %s: %+v", server, table, r.Result)
+			}
+			d.exec(t, "UPDATE "+table+" SET v = '?' WHERE id = 2")
+		}
+	}
+}

@@ -126,6 +126,9 @@ func Job(ctx context.Context, p *plan.Plan, common plugin.Job, o Options) (*Comp
 		if err := t.checkAllRowsVisible(ctx); err != nil {
 			return nil, err
 		}
+		if err := t.findUndecodable(ctx); err != nil {
+			return nil, err
+		}
 		if !o.withoutChecksums {
 			t.checksums = newChecksums(t)
 		}

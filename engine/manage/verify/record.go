@@ -66,7 +66,7 @@ func (c *Comparison) Record(began time.Time, repaired bool, err error) Record {
 			Extra:      r.Extra + r.Kept,
 			Outside:    r.Outside,
 			Changing:   r.Changing,
-			More:       r.More || r.TargetRejected.Rows > 0,
+			More:       r.More || r.TargetRejected.Rows > 0 || len(r.Undecodable) > 0,
 		}
 		for _, from := range t.from {
 			one.Tables = append(one.Tables, from.name)

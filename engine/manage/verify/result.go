@@ -21,6 +21,8 @@ type Result struct {
 	Rows                   []Row // the first ones
 	// Ambiguous has the columns with instants that were compared as local times of an hour that repeats.
 	Ambiguous []string
+	// Undecodable has the columns of either side with bytes outside their character set, which were compared as question marks.
+	Undecodable []string
 	// Repeated is the number of rows of the source that the target lacks because a later row with the same key replaces them.
 	Repeated int64
 	// Outside is the number of rows that only the target has, with Options.Partial. They are not included in Target.
@@ -33,7 +35,8 @@ type Result struct {
 
 // Equal reports whether the target has all rows of the source and no others.
 func (r *Result) Equal() bool {
-	return r.Differing == 0 && !r.More && r.Source == r.Target && r.Kept+r.Repeated+r.SourceRejected.Rows+r.TargetRejected.Rows == 0
+	isComplete := !r.More && len(r.Undecodable) == 0
+	return r.Differing == 0 && isComplete && r.Source == r.Target && r.Kept+r.Repeated+r.SourceRejected.Rows+r.TargetRejected.Rows == 0
 }
 
 // Row is a row that differs.
@@ -130,6 +133,7 @@ func (t *Table) Result() *Result {
 	r := t.result
 	r.Differing = t.unremembered + int64(len(t.suspects))
 	r.Rows = nil
+	r.Undecodable = t.undecodable
 	for _, i := range slices.Concat(t.source.ambiguous, t.target.ambiguous) {
 		r.Ambiguous = append(r.Ambiguous, t.columns[i].name)
 	}

@@ -66,6 +66,8 @@ type Table struct {
 	respelledKey     bool  // a key of one side does not find its row in the other, see noteParsedKey
 	unreadable       error // why the last row was rejected, in any round
 
+	undecodable []string // see Result
+
 	conversion plugin.Conversion // nil if the target converts nothing
 	lacking    absentFields
 

@@ -3,6 +3,7 @@ package verify
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"seikan/engine/plugin"
 )
@@ -23,4 +24,35 @@ func (t *target) checkAllRowsVisible(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// findUndecodable sets Result.Undecodable.
+func (t *target) findUndecodable(ctx context.Context) error {
+	stored := t.source.Tables()[0]
+	var inSource, inTarget []string
+	for i, c := range t.table.columns {
+		inSource = append(inSource, c.name)
+		if at := t.table.target.index[i]; at < len(stored.Columns) { // a folder without files has no columns
+			inTarget = append(inTarget, stored.Columns[at].Name)
+		}
+	}
+	var all []string
+	search := func(from sourceTable, columns []string) error {
+		selector := plugin.ResolveSource(from.source).Selector
+		if selector == nil {
+			return nil
+		}
+		found, err := selector.UndecodableColumns(ctx, from.name, columns)
+		all = append(all, found...)
+		return err
+	}
+	for _, from := range t.from {
+		if err := search(from, inSource); err != nil {
+			return err
+		}
+	}
+	err := search(sourceTable{t.source, stored.Table()}, inTarget)
+	slices.Sort(all)
+	t.table.undecodable = slices.Compact(all)
+	return err
 }

@@ -119,6 +119,10 @@ type Server interface {
 	// and settings of their databases are. The aggregate is null or fails if the server cannot hash a row.
 	Checksum(alias string, columns []record.Column, salt uint32) string
 
+	// Undecodable returns the condition that a value of a column has bytes outside its character set, which are read as
+	// question marks. It is "" if the column cannot have any.
+	Undecodable(value string, c record.Column) string
+
 	// Gather begins a shared snapshot: it keeps the readers waiting that start later. conn is the session of the enumerator.
 	Gather(ctx context.Context, conn *sql.Conn, task plugin.Task) error
 	// Share takes the snapshot. It lasts until conn is closed.

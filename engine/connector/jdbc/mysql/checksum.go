@@ -3,6 +3,7 @@ package mysql
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"seikan/engine/record"
@@ -56,4 +57,15 @@ func checksumPieces(column string, c record.Column) string {
 		return delimited("SHA2(" + value + ", 256)")
 	}
 	return delimited("OCTET_LENGTH("+value+")") + ", IF(" + column + " IS NULL, '', " + value + ")"
+}
+
+// Undecodable implements dialect.Server. MySQL's latin1 has a character for each byte.
+func (server) Undecodable(value string, c record.Column) string {
+	charset, _, _ := strings.Cut(c.Collation, "_")
+	isComplete := strings.HasPrefix(charset, "utf") || slices.Contains([]string{"", "ucs2", "latin1", "binary"}, charset)
+	if isComplete || c.Type.Kind != record.String || enumerated(c) {
+		return ""
+	}
+	marks := func(text string) string { return "LENGTH(" + text + ") - LENGTH(REPLACE(" + text + ", '?', ''))" }
+	return "NOT (" + marks("CONVERT("+value+" USING utf8mb4)") + " <=> " + marks("CAST("+value+" AS BINARY)") + ")"
 }

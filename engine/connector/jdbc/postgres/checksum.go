@@ -37,3 +37,6 @@ func (d server) Checksum(alias string, columns []record.Column, salt uint32) str
 	hash := fmt.Sprintf("md5(record_send(ROW(%d::bigint, %s)))", salt, strings.Join(values, ", "))
 	return "sum(('x' || substr(" + hash + ", 1, 16))::bit(64)::bigint)"
 }
+
+// Undecodable implements dialect.Server. The server refuses to send a text that it cannot convert.
+func (server) Undecodable(string, record.Column) string { return "" }

@@ -4,7 +4,9 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"slices"
 	"strconv"
+	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
@@ -57,4 +59,33 @@ func (s *Source) Checksum(ctx context.Context, name string, columns []string, p 
 	}
 	rows, err = strconv.ParseInt(count, 10, 64)
 	return rows, sum, err
+}
+
+// UndecodableColumns implements plugin.Selector. The server scans the table if a column may have such bytes.
+func (s *Source) UndecodableColumns(ctx context.Context, name string, columns []string) (found []string, _ error) {
+	d := s.dialect.Abilities().Server
+	t, err := s.find(name)
+	if d == nil || err != nil || t.command != "" {
+		return nil, nil
+	}
+	var suspects, flags []string
+	for _, c := range t.schema.Columns {
+		if condition := d.Undecodable("tmp."+s.dialect.Quote(c.Name), c); condition != "" && slices.Contains(columns, c.Name) {
+			suspects = append(suspects, c.Name)
+			flags = append(flags, "MAX("+condition+")")
+		}
+	}
+	if suspects == nil {
+		return nil, nil
+	}
+	err = s.WithConnection(ctx, func(conn *sql.Conn) error {
+		return dialect.Texts(ctx, conn, s.dialect, "SELECT "+strings.Join(flags, ", ")+" FROM "+t.from, nil, func(row []string) {
+			for i, flag := range row {
+				if flag == "1" {
+					found = append(found, suspects[i])
+				}
+			}
+		})
+	})
+	return found, err
 }
