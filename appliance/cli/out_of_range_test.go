@@ -40,7 +40,7 @@ func TestInfinityIsClampedOrNulled(t *testing.T) {
 	job("", sink("plain", ""))
 	h.says(1, `infinity has no equivalent; set out_of_range`, "run", "load.conf", "-i", "rejected=0")
 	job("select id, year(d) as y from t", sink("computed", "out_of_range = CLAMP"))
-	h.says(1, `infinity has no equivalent`, "run", "load.conf", "-i", "rejected=0")
+	h.says(1, `an expression cannot use infinity`, "run", "load.conf", "-i", "rejected=0")
 
 	job("", sink("clamped", "out_of_range = CLAMP"), sink("nulled", "out_of_range = null"), sink("late", ""))
 	h.says(0, `(?s)values_changed.*values_nulled`, "run", "load.conf", "-i", "rejected=3")

@@ -169,6 +169,7 @@ func (b *builder) planTransform(n *node) *tableChoice {
 	o.DropOnceIgnored(func(a option.Addition) bool { return b.keepsIgnoring(n, a) })
 	tn := &TransformNode{Action: fmt.Sprintf("Transform[%d]-%s", n.index, n.name), Factory: f, Options: o, Job: b.job(b.parallelism(n))}
 	tn.Job.Source = b.sourceOf(n)
+	tn.Job.Sentinels = b.getsSentinels(n)
 	for _, s := range in {
 		tn.Job.Tables = append(tn.Job.Tables, s.Table())
 	}

@@ -34,6 +34,14 @@ func wantsSentinels(source *node) bool {
 	return feeds(source, asksForSentinels) && !feeds(source, refusesSentinels)
 }
 
+// getsSentinels returns the plugin.Job.Sentinels of a transform: whether one of its sources may deliver them.
+func (b *builder) getsSentinels(n *node) bool {
+	if source := b.source[n]; source != nil {
+		return source.sentinels
+	}
+	return slices.ContainsFunc(n.parents, b.getsSentinels)
+}
+
 // feeds reports whether the rows of n reach a plugin that meets a condition.
 func feeds(n *node, meets func(*node) bool) bool {
 	seen := map[*node]bool{}

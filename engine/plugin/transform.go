@@ -45,7 +45,7 @@ type SentinelUse uint8
 // The uses of sentinels.
 const (
 	RefusesSentinels SentinelUse = iota // it might compute with one as with an ordinary value, so the source delivers none
-	PassesSentinels                     // it never looks at dates, timestamps and decimals, and keeps their types
+	PassesSentinels                     // it passes each one in its type, or rejects the row
 	PrintsSentinels                     // it asks the source for them, and prints, passes or rejects each one
 )
 

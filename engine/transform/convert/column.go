@@ -130,7 +130,7 @@ func (c *conversion) rejectIrregular(values arrow.Array, reject func(row int)) {
 		case c.special == nil && c.from.Verbatim:
 			irregular = beforeYearZero(values, row)
 		case !named && !passesSentinels:
-			irregular = hasSentinel(values, row)
+			irregular = fit.HasSentinel(values, row)
 		}
 		if irregular {
 			reject(row)
@@ -144,21 +144,6 @@ var yearZero = arrow.Timestamp(time.Date(0, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicr
 func beforeYearZero(values arrow.Array, row int) bool {
 	times, ok := values.(*array.Timestamp)
 	return ok && times.DataType().(*arrow.TimestampType).Unit == arrow.Microsecond && times.Value(row) < yearZero
-}
-
-// hasSentinel reports whether a value or one of its elements is a record.Sentinel.
-func hasSentinel(values arrow.Array, row int) bool {
-	list, ok := values.(*array.List)
-	if !ok || list.IsNull(row) {
-		return record.SentinelAt(values, row) != record.NoSentinel
-	}
-	start, end := list.ValueOffsets(row)
-	for i := start; i < end; i++ {
-		if hasSentinel(list.ListValues(), int(i)) {
-			return true
-		}
-	}
-	return false
 }
 
 // texts returns values as a STRING with the content of the target.

@@ -31,6 +31,8 @@ type transform struct {
 	kept     []int
 	filtered *record.Schema
 	bound    bool // expressions use the task's clock
+
+	sentinels bool // see plugin.Job.Sentinels
 }
 
 // output is an output column: an input column if column >= 0, otherwise computed.
@@ -66,6 +68,14 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 	t.bind(task)
 	if in.Data == nil {
 		return in.With(t.schema, nil), nil
+	}
+	if t.sentinels {
+		ordinary, err := withoutSentinels(ctx, task, in, t.operands())
+		if err != nil {
+			return nil, err
+		}
+		defer ordinary.Release()
+		in = ordinary
 	}
 	rows := &badRows{task: task, in: in}
 	b, err := t.filter(ctx, in, rows)

@@ -36,7 +36,7 @@ var spec = &option.Spec{
 }
 
 func init() {
-	plugin.RegisterTransform(&plugin.TransformFactory{Spec: spec, New: newTransform})
+	plugin.RegisterTransform(&plugin.TransformFactory{Spec: spec, Sentinels: plugin.PassesSentinels, New: newTransform})
 }
 
 func newTransform(_ context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Transform, error) {
@@ -71,6 +71,7 @@ func newTransform(_ context.Context, job plugin.Job, input *record.Schema, opts 
 		return nil, problem(opts, query, err)
 	}
 	t.giveMeanings(job)
+	t.sentinels = job.Sentinels
 	for i, o := range t.outputs {
 		if o.program == nil {
 			continue

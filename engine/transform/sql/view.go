@@ -177,6 +177,14 @@ func (m *multiplied) expand(ctx context.Context, task plugin.Task, in *record.Ba
 		return yield(out)
 	}
 	v := &views[0]
+	if m.sentinels {
+		ordinary, err := withoutSentinels(ctx, task, in, operandsOf(v.array))
+		if err != nil {
+			return err
+		}
+		defer ordinary.Release()
+		in = ordinary
+	}
 	lists, bad, err := v.lists(ctx, task, in)
 	if err != nil {
 		return err
