@@ -32,6 +32,8 @@ type Bridged interface {
 	KeepsTransaction(ctx context.Context, conn *sql.Conn) bool
 	// Children returns the names of the tables, in any schema, whose foreign keys refer to a table.
 	Children(ctx context.Context, conn *sql.Conn, path record.TablePath) ([]string, error)
+	// HasTriggers reports whether a table with that name has triggers, in any schema.
+	HasTriggers(ctx context.Context, conn *sql.Conn, path record.TablePath) (bool, error)
 	// AddColumn returns the statement that adds a nullable column.
 	AddColumn(path record.TablePath, name, typ string) string
 	// DropColumn returns the statements that drop a column and leave the table writable.

@@ -164,6 +164,8 @@ func TestDrivers(t *testing.T) {
 	}
 	t.Run("kills", h2.kills)
 	t.Run("cancel", postgres.cancel)
+	t.Run("triggers", postgres.triggers)
+	t.Run("repair", h2.repair)
 	t.Run("splits", derby.splits)
 	t.Run("existing tables", h2.existingTables)
 	t.Run("commands", h2.commands)

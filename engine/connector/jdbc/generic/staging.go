@@ -65,6 +65,14 @@ func (d *database) DeleteActs(ctx context.Context, conn *sql.Conn, path record.T
 	return reason, err
 }
 
+func (d *database) HasTriggers(ctx context.Context, conn *sql.Conn, path record.TablePath) (found bool, _ error) {
+	if d.product == duckDB { // it has none, and no catalog of them
+		return false, nil
+	}
+	err := dialect.Texts(ctx, conn, d, d.triggerCatalog(), []any{path.Table}, func([]string) { found = true })
+	return found, err
+}
+
 func (d *database) TablesBeginning(ctx context.Context, conn *sql.Conn, prefix record.TablePath) (names []string, _ error) {
 	err := bridge.With(conn, func(c *bridge.Conn) error {
 		pattern := d.fullPath(c, prefix)

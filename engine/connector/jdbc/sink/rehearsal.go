@@ -42,7 +42,7 @@ type rehearsal struct {
 	current    operation
 	failed     bool // a statement has failed
 	incomplete bool // earlier rows may have been rolled back
-	linked     bool // foreign keys may join the tables; it is set with incomplete
+	linked     bool // foreign keys or triggers may join the tables; it is set with incomplete
 }
 
 // begin starts an attempt that writes some tables.
@@ -106,13 +106,16 @@ func (w *tableWriter) mayLackEarlierRows(refusal error) bool {
 	return w.d.Duplicate(refusal) && !valuesStayTaken
 }
 
-// mayBeLinked is false if no foreign key leads from one of the tables to another one, or to itself.
+// mayBeLinked is false if the tables have no triggers, and no foreign key leads from one of them to another one, or to itself.
 func (s *session) mayBeLinked(ctx context.Context, d dialect.Bridged, tables []*tableWriter) bool {
 	isWritten := func(name string) bool {
 		return slices.ContainsFunc(tables, func(t *tableWriter) bool { return s.d.SameName(t.s.Path.Table, name) })
 	}
 	return slices.ContainsFunc(tables, func(t *tableWriter) bool {
 		if t.s.own != nil { // it may write any table
+			return true
+		}
+		if found, err := d.HasTriggers(ctx, s.conn, t.s.Path); found || err != nil {
 			return true
 		}
 		children, err := d.Children(ctx, s.conn, t.s.Path)
