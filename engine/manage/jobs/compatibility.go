@@ -3,6 +3,7 @@ package jobs
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"seikan/db/state"
 	"seikan/engine/jobfile/conf"
@@ -11,6 +12,7 @@ import (
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/record"
 	"seikan/engine/runtime/master"
 )
 
@@ -45,15 +47,23 @@ func (s *Service) lastCompatibility(ctx context.Context, file *job.File, same su
 }
 
 // buildRun is build for a run. A job that reads only what is new continues its last run, so it keeps that run's forms in common.
+// So does one that would add other local times to a table.
 func (s *Service) buildRun(ctx context.Context, file *job.File, same submit.Identity, common *plugin.Job) (*plan.Plan, error) {
 	*common = s.withAnnouncements(ctx, *common, file, same)
 	p, err := s.build(ctx, file, *common)
-	if err != nil || !slices.ContainsFunc(p.Pipelines, readsOnlyNew) {
+	if err != nil {
 		return p, err
+	}
+	continues := slices.ContainsFunc(p.Pipelines, readsOnlyNew)
+	if !continues && !slices.ContainsFunc(p.Pipelines, readsInstants) {
+		return p, nil
 	}
 	last, err := s.lastCompatibility(ctx, file, same, common.Compatibility)
 	if err != nil || !last.Fixed || last.Zone == p.Env.SeaTunnelZone() {
 		return p, err
+	}
+	if !continues && !addsLocalTimes(ctx, p) {
+		return p, nil
 	}
 	common.Compatibility = last
 	if p, err = s.build(ctx, file, *common); err != nil {
@@ -65,3 +75,37 @@ func (s *Service) buildRun(ctx context.Context, file *job.File, same submit.Iden
 }
 
 func readsOnlyNew(p *plan.Pipeline) bool { return p.Source.Source.Traits().OnlyNew }
+
+func readsInstants(p *plan.Pipeline) bool {
+	return slices.ContainsFunc(p.Source.Tables, func(t *record.Schema) bool { return slices.ContainsFunc(t.Columns, isInstant) })
+}
+
+func isInstant(c record.Column) bool { return c.Type.Kind == record.TimestampTZ || c.Zone != nil }
+
+// addsLocalTimes reports whether a job writes instants to a column of local times, beside the rows that its table has.
+func addsLocalTimes(ctx context.Context, p *plan.Plan) bool {
+	for _, pipeline := range p.Pipelines {
+		for _, sink := range pipeline.Sinks {
+			if slices.ContainsFunc(sink.Tables, func(t plan.SinkTable) bool { return keepsLocalTimes(ctx, t) }) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func keepsLocalTimes(ctx context.Context, t plan.SinkTable) bool {
+	replaces := t.DataReplacer != nil && len(t.DataReplacer.Replaces(ctx)) > 0
+	if replaces || t.TargetInspector == nil || !slices.ContainsFunc(t.Schema.Columns, isInstant) {
+		return false
+	}
+	target, err := t.TargetInspector.Inspect(ctx)
+	if err != nil { // it may have such rows
+		return true
+	}
+	getsInstants := func(stored record.Column) bool {
+		isInput := func(in record.Column) bool { return isInstant(in) && strings.EqualFold(in.Name, stored.Name) }
+		return stored.Type.Kind != record.TimestampTZ && slices.ContainsFunc(t.Schema.Columns, isInput)
+	}
+	return target.HasRows && slices.ContainsFunc(target.Columns, getsInstants)
+}
