@@ -145,8 +145,8 @@ func (r *Revision) countRows(ctx context.Context, at plan.Target) int64 {
 // finishOlderPeriod reports the targets of r.older, unless their sizes show that the run has replaced no row of another period. The
 // values may be equal, so a strict job does not fail.
 func (r *Revision) finishOlderPeriod(ctx context.Context) {
-	sinks := r.cfg.Pipeline.Sinks
 	for at, before := range r.older.before {
+		sinks := r.cfg.Pipeline.Sinks
 		sink := sinks[at.Sink]
 		table := sink.Tables[at.Table].Table
 		written := r.account.Counters()["SinkWriteCount#"+table] / int64(len(sinks))
