@@ -85,6 +85,35 @@ func (n Notes) Claim(ctx context.Context, key notekey.Key, text string) (bool, e
 	return holder == text, err
 }
 
+// Masks returns the text of notekey.Masks in each job that has one, by the job's ID.
+func (j *Jobs) Masks(ctx context.Context) (map[string]string, error) {
+	// Only a literal lets SQLite use the partial index.
+	rows, err := j.query(ctx, "SELECT job_id, table_name FROM save_mode WHERE sink = '"+notekey.Masks().String()+"'")
+	texts := make(map[string]string, len(rows))
+	for _, r := range rows {
+		jobID := r.text()
+		texts[jobID] = r.text()
+	}
+	return texts, err
+}
+
+// SetNotesOf replaces the text of a key in some jobs in one write, and deletes it for "". It skips the jobs that no longer exist.
+func (j *Jobs) SetNotesOf(ctx context.Context, key notekey.Key, texts map[string]string) error {
+	if len(texts) == 0 {
+		return nil
+	}
+	return j.do(ctx, "write a note of several jobs", func() (out []db.Statement, _ error) {
+		for jobID, text := range texts {
+			out = append(out, db.S("DELETE FROM save_mode WHERE job_id = ? AND sink = ?", jobID, key.String()))
+			if text != "" {
+				out = append(out, db.S("INSERT INTO save_mode(job_id, sink, table_name, done_ms) SELECT id, ?, ?, ? FROM job WHERE id = ?",
+					key.String(), text, j.now().UnixMilli(), jobID))
+			}
+		}
+		return out, nil
+	})
+}
+
 // InheritedNotes are the Notes of a run, together with those of the other runs of the same job.
 type InheritedNotes struct {
 	Notes

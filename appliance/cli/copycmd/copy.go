@@ -284,6 +284,7 @@ func (r *Request) copyTable(ctx context.Context, t *terminal.Terminal, c jobgen.
 			kind := &tableCopy{copyRun: run, provisional: j.Provisional}
 			r.run.Intent.Load = j.Load
 			r.run.Intent.OneFile = c.To.Stream || c.To.IsFile()
+			r.run.Intent.ReplacesFile = j.ReplacesFile
 			if code := runcmd.Run(ctx, t, r.run, kind); code != exit.OK {
 				return jobError{code, kind.cause}
 			}

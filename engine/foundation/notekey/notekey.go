@@ -193,6 +193,9 @@ func AdvancedRecords(pipeline int) Key { return key("advanced records %d", pipel
 // PeriodSplits has the splits with which a run of a period continues after a cancel, as JSON that may be sealed, in Base64.
 func PeriodSplits(pipeline int) Key { return key("period splits %d", pipeline) }
 
+// Masks is a JSON array with the masked columns that the targets of a run still have, see hazard.mask.
+func Masks() Key { return key("masks") }
+
 // Inputs is a JSON object that identifies the files which a pipeline reads, see hazard.inputs.
 func Inputs(pipeline int) Key { return key("inputs %d", pipeline) }
 

@@ -39,6 +39,7 @@ func TestStoredKeysNeverChange(t *testing.T) {
 		{RecordedStream(1, "a"), "note:recorded stream 1 a"},
 		{AdvancedRecords(1), "note:advanced records 1"},
 		{PeriodSplits(1), "note:period splits 1"},
+		{Masks(), "note:masks"},
 		{Inputs(1), "note:inputs 1"},
 		{Appended(1, 2, 3), "note:appended 1 2 3"},
 		{LostTarget(1, "a"), "note:lost target 1 a"},

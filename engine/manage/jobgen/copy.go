@@ -47,6 +47,8 @@ type Job struct {
 	Load *hazard.Load
 	// Chosen is change.Route.Chosen if the job reads only new files. It belongs into the Template of the source's block.
 	Chosen string
+	// ReplacesFile indicates that the target is a single file which exists.
+	ReplacesFile bool
 
 	tables            []table
 	skipsHiddenSheets bool // tables are all other sheets of a workbook

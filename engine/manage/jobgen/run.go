@@ -96,6 +96,7 @@ func (c Copy) run(ctx context.Context, r Runner) error {
 			}
 		}
 		j.Provisional = j.Provisional && size != plugin.WholeData
+		j.ReplacesFile = c.replaced != ""
 		if err = r.Run(ctx, j); !j.Provisional || plugin.MismatchOf(err) == nil {
 			return err
 		}

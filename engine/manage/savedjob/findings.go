@@ -42,7 +42,7 @@ const adviseWithin = 10 * time.Second
 // findingsOf asks the guard of a trial's run, and prepares its targets without writing.
 func (p Planner) findingsOf(ctx context.Context, t Trial, built *plan.Plan, past task.Past) (findings []Finding) {
 	log := slog.New(slog.DiscardHandler)
-	guard := hazard.Guard{Jobs: p.Jobs, Plan: built, JobID: t.Job.ID, Intent: hazard.Intent{StartsOver: t.StartsOver}}
+	guard := hazard.Guard{Jobs: p.Jobs, Plan: built, JobID: t.Job.ID, TrialOf: t.Saved, Intent: hazard.Intent{StartsOver: t.StartsOver}}
 	refusals, _ := guard.Check(ctx, log) // the run asks its guard again
 	for _, d := range append(refusals, task.DryRun(ctx, built, past, log)...) {
 		findings = append(findings, Finding{Message: d.Message, MessageParts: d.MessageParts, Statement: d.Statement, Certain: !d.Warning})

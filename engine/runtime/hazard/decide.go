@@ -22,6 +22,9 @@ func decide(f facts) Review {
 		review.Continues = cmp.Or(review.Continues, d.continues)
 		review.Completes = cmp.Or(review.Completes, d.completes)
 	}
+	if review.Refusal() == nil {
+		review.Hazards = append(review.Hazards, f.masks.refusals(f.intent)...)
+	}
 	return review
 }
 

@@ -21,6 +21,7 @@ type facts struct {
 	isNew   bool // the run has prepared no table yet
 	targets []target
 	feeds   feedFacts
+	masks   maskFacts
 }
 
 // target is the part of a sink that has one writer.
@@ -77,7 +78,9 @@ func (g *Guard) copies(p *plan.Pipeline) bool { return g.Intent.Copy || p.Source
 func (g *Guard) gather(ctx context.Context, waits bool) (*facts, error) {
 	f := &facts{intent: g.Intent, targets: g.targets()}
 	if f.targets == nil {
-		return f, nil
+		var err error
+		f.masks, err = g.gatherMasks(ctx, waits)
+		return f, err
 	}
 	past, err := g.readHistory(ctx)
 	if err != nil {
@@ -98,7 +101,8 @@ func (g *Guard) gather(ctx context.Context, waits bool) (*facts, error) {
 		return nil, err
 	}
 	f.assignFeeds()
-	return f, nil
+	f.masks, err = g.gatherMasks(ctx, waits)
+	return f, err
 }
 
 // assignFeeds sets target.fed.

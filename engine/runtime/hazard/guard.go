@@ -24,7 +24,9 @@ type Guard struct {
 	JobID string
 	// Name and File identify the earlier runs of the same job, as state.Jobs.Identity does. Both may be empty.
 	Name, File string
-	Intent     Intent
+	// TrialOf is the name of the saved job whose new version is tried without a Name. The masks of that job are its own.
+	TrialOf string
+	Intent  Intent
 
 	found *facts // nil until all targets have answered
 	load  loadState
@@ -33,9 +35,6 @@ type Guard struct {
 // OfRun returns the guard of a recorded run that no front end has reviewed.
 func OfRun(ctx context.Context, jobs *state.Jobs, blobs storage.Store, p *plan.Plan, jobID string) (*Guard, error) {
 	g := &Guard{Jobs: jobs, Blobs: blobs, Plan: p, JobID: jobID}
-	if len(g.targets()) == 0 {
-		return g, nil
-	}
 	run, err := jobs.Job(ctx, jobID)
 	if err != nil {
 		return nil, err
@@ -106,6 +105,9 @@ func (g *Guard) Admit(ctx context.Context, task plugin.Task, allowed func() erro
 	}
 	task.Notes = g.Jobs.Notes(g.JobID)
 	if err := g.inherit(ctx); err != nil {
+		return err
+	}
+	if err := g.noteMasks(ctx); err != nil {
 		return err
 	}
 	if err := g.noteLostTargets(ctx, task); err != nil {

@@ -6,7 +6,8 @@
 // gathers its facts, decide_feeds.go explains the outcome, and record.go carries it out. standing.go finds the warnings
 // that still apply at a cutover. After the save modes, appends.go reports the rows that a run adds a second time, for which
 // rerun.go and copies.go find the earlier runs. Unless the files prove a repetition, appended.go notes what to compare, watch.go
-// samples the rows that the writers get, and sketch.go compares the samples.
+// samples the rows that the writers get, and sketch.go compares the samples. masks.go protects the columns that other runs
+// have masked.
 //
 // A front end may show hazards and ask for consent. It must never decide whether something is a hazard.
 package hazard
@@ -28,7 +29,7 @@ const (
 	CutOver       Kind = "cut over"       // the target belongs to an application
 	OtherFeed     Kind = "other feed"     // another job writes the target, or the target feeds the source
 	SameFeed      Kind = "same feed"      // the job has run under another name
-	Exposure      Kind = "exposure"       // a copy would write what its earlier run has masked or excluded
+	Exposure      Kind = "exposure"       // a run would write what an earlier one has masked or excluded
 	NameClash     Kind = "name clash"     // see plugin.NameClash
 	OutsideRows   Kind = "outside rows"   // see plugin.OutsideReference
 	ExistingRows  Kind = "existing rows"  // a new mirror deletes the rows that its source lacks
@@ -85,6 +86,8 @@ type Intent struct {
 	Load *Load
 	// OneFile indicates a copy into a single file or a stream, to which no later copy can add rows.
 	OneFile bool
+	// ReplacesFile indicates that this file exists.
+	ReplacesFile bool
 }
 
 // Review is what a Guard has found.
