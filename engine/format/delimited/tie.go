@@ -39,10 +39,27 @@ type candidate struct {
 }
 
 // delimiters returns those that fit the first rows best: that give most rows the same number of fields. Several are a tie.
-func (h *Head) delimiters(given Lines, most int) (out []string) {
+func (h *Head) delimiters(given Lines, most int) []string {
 	if given.Delim != nil {
 		return []string{string(given.Delim)}
 	}
+	found := h.bestDelimiters(given, most)
+	name := strings.ToLower(path.Base(h.File.Name()))
+	isTable := strings.Contains(name, ".csv") || isTSV(name) // in a text, # may begin a heading
+	if found != nil || !isTable {
+		return found
+	}
+	rest := *h // the comments may outnumber the rows
+	for isComment(bytes.TrimRight(rest.Text[:min(len(rest.Text), len("# "))], "\r\n")) {
+		_, rest.Text, _ = bytes.Cut(rest.Text, []byte("\n"))
+	}
+	if len(rest.Text) == len(h.Text) {
+		return nil
+	}
+	return rest.bestDelimiters(given, most)
+}
+
+func (h *Head) bestDelimiters(given Lines, most int) (out []string) {
 	var best []candidate
 	bestShare := 0.0
 	for _, delim := range usual {
