@@ -84,3 +84,14 @@ func TestAnArrayOfJSONValuesReturnsFromFilesOrIsReported(t *testing.T) {
 	}
 	db.want("SELECT count(*)::text FROM back JOIN t USING (v)", "3")
 }
+
+func TestStringsThatBecomeNumbersInAnArrayOfJSONAreReported(t *testing.T) {
+	b := newBench(t)
+	db := newOwnSchema(t, "strings", "CREATE TABLE t (v jsonb[])", "CREATE TABLE texts AS SELECT array['{}', '1'] AS v",
+		`CREATE TABLE documents AS SELECT array['{"a": "b,\"c"}', ' [1]', '[2]', NULL] AS v UNION SELECT '{}' UNION SELECT '[0:0]={[1]}'`,
+		"CREATE TABLE parsed AS SELECT array['1']::json[] AS v")
+	b.run("copy", db.table("documents"), db.table("t"), "--strict").check(t, 0, nil, nil)
+	b.run("copy", db.table("parsed"), db.table("t"), "--strict").check(t, 0, nil, nil)
+	b.run("copy", db.table("texts"), db.table("new"), "--strict").check(t, 0, nil, nil)
+	b.run("copy", db.table("texts"), db.table("t"), "--strict").check(t, 1, nil, []string{"parsed as JSON"})
+}

@@ -9,6 +9,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
@@ -20,10 +21,8 @@ func (s *sink) normalizedTexts() (out []alteration) {
 		in := s.Input.Columns[i]
 		declared, _ := s.declaredType(s.Info, i)
 		declared = strings.ToLower(declared)
-		isListOfTexts := in.Type.Kind == record.Array && in.Type.Elem.Kind == record.String && in.Content != record.JSON
-		isDeclaredAsTexts := isListOfTexts && s.Input.Catalog != "" // files and messages have JSON values in the same form
-		if isDeclaredAsTexts && (declared == "json[]" || declared == "jsonb[]") && !s.keepsType(i, declared) {
-			out = append(out, s.alteration(i, failing(hasOnlyDocuments), report.ValuesChanged,
+		if keeps := s.testOfStrings(in); keeps != nil && (declared == "json[]" || declared == "jsonb[]") {
+			out = append(out, s.alteration(i, failing(keeps), report.ValuesChanged,
 				"the strings of an array are parsed as JSON in this column, so some become numbers, booleans or null",
 				"make it a text[] column to keep them"))
 		}
@@ -49,14 +48,49 @@ func (s *sink) normalizedTexts() (out []alteration) {
 	return out
 }
 
-// hasOnlyDocuments reports whether each string of a list spells a JSON object or array, which is hardly meant as a plain string.
+var (
+	// stringArray matches PostgreSQL's names for the arrays of strings.
+	stringArray = lazyregexp.New(`^(text|character|bpchar|name|(.*\.)?citext)\b.*\[\]$`)
+	// arrayElement matches an element with or without quotes in the text form of an array, and its bounds.
+	arrayElement = lazyregexp.New(`(?s)"(?:[^"\\]|\\.)*"|[^{},"]+`)
+)
+
+// testOfStrings returns the test that a value has only documents, or nil unless a database declares a column as an array of strings.
+// Files and messages have JSON values in the same form.
+func (s *sink) testOfStrings(in record.Column) fit.ValueTest {
+	isList := in.Type.Kind == record.Array && in.Type.Elem.Kind == record.String && in.Content != record.JSON
+	switch {
+	case isList && s.Input.Catalog != "":
+		return hasOnlyDocuments
+	case in.Verbatim && in.Type.Kind == record.String && stringArray.MatchString(in.Source):
+		return fit.TextTest(spellsOnlyDocuments).OnStrings()
+	}
+	return nil
+}
+
+// isDocument reports whether a string spells a JSON object or array, which is hardly meant as a plain string.
+func isDocument(text string) bool {
+	text = strings.TrimSpace(text)
+	return strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[")
+}
+
+// spellsOnlyDocuments is hasOnlyDocuments for the text form of an array of PostgreSQL.
+func spellsOnlyDocuments(text []byte) bool {
+	for _, element := range arrayElement.FindAllString(string(text), -1) {
+		if element != "NULL" && !isDocument(strings.TrimPrefix(element, `"`)) {
+			return false
+		}
+	}
+	return true
+}
+
+// hasOnlyDocuments reports whether each string of a list is a document.
 func hasOnlyDocuments(values arrow.Array, row int) bool {
 	list := values.(*array.List)
 	elements := list.ListValues().(*array.String)
 	from, to := list.ValueOffsets(row)
 	for i := int(from); i < int(to); i++ {
-		text := strings.TrimSpace(elements.Value(i))
-		if elements.IsValid(i) && !strings.HasPrefix(text, "{") && !strings.HasPrefix(text, "[") {
+		if elements.IsValid(i) && !isDocument(elements.Value(i)) {
 			return false
 		}
 	}
