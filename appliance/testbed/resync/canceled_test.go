@@ -231,3 +231,36 @@ func TestAnIdleJobWithAKeylessTableContinuesAtItsSlotAfterACancel(t *testing.T) 
 	j.cancelAndRestore("INSERT INTO visits VALUES (4)")
 	j.equal("SELECT * FROM visits ORDER BY n")
 }
+
+// A job has several ledgers only if its one sink writes to several databases.
+func TestLedgersOnBothSidesOfTheSlotGetEachRowOnceAfterACancel(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "postgres", "mysql")
+	quiet := newDatabase(t, "mysql", "")
+	busyTable, quietTable := j.target.name, quiet.name
+	for _, table := range []string{busyTable, quietTable} {
+		j.source.run(fmt.Sprintf("CREATE TABLE %[1]s (n int); ALTER TABLE %[1]s REPLICA IDENTITY FULL", table))
+	}
+	insert := func(table string, n int) string { return fmt.Sprintf("INSERT INTO %s VALUES (%d);", table, n) }
+	rows := func(table string) string { return "SELECT * FROM " + table + " ORDER BY n" }
+	j.tables = busyTable + " " + quietTable
+	j.options = "startup.mode = earliest"
+	j.sinks = "Jdbc { " + strings.Replace(j.target.login, busyTable, "${table_name}", 1) + ", generate_sink_sql = true, is_exactly_once = true }"
+	j.start()
+	j.state(busyTable, "following")
+	j.source.run(insert(quietTable, 1) + insert(busyTable, 2))
+	j.equal(rows(busyTable))
+	idle := j.source.run("CREATE TABLE unfollowed (n int); SELECT pg_current_wal_lsn()")
+	j.await("the slot has passed the ledgers", func() string {
+		return j.source.run("SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE database = current_database() AND confirmed_flush_lsn < '" + idle + "'")
+	})
+
+	j.env = "checkpoint.interval = 600000" // only the busy ledger passes the slot
+	j.restart()
+	j.source.run(insert(busyTable, 3))
+	j.equal(rows(busyTable))
+
+	j.cancelAndRestore(insert(busyTable, 4) + insert(quietTable, 5) + insert(busyTable, 6))
+	j.equal(rows(busyTable))
+	j.has("SELECT * FROM "+quiet.name+"."+quietTable+" ORDER BY n", "1, 5")
+}

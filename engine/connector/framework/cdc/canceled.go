@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"time"
 
 	"seikan/engine/foundation/notekey"
 	"seikan/engine/plugin"
@@ -67,6 +68,13 @@ type sectionStart struct {
 	Number int    `json:"number"`
 	Offset Offset `json:"at"`
 	Skip   int64  `json:"skip,omitempty"`
+	// Rows is the number of rows of the section before Offset. All targets have them, and no other row precedes the confirmed offset.
+	Rows int64 `json:"rows,omitempty"`
+}
+
+func (s sectionStart) store(ctx context.Context, task plugin.Task) error {
+	text, _ := json.Marshal(s) // plain data
+	return task.Notes.Set(ctx, notekey.NewestSection(task.Pipeline), string(text))
 }
 
 // noteSection precedes the next section. A checkpoint has all rows before it.
@@ -74,30 +82,60 @@ func (e *enumerator) noteSection(ctx context.Context) error {
 	if !e.source.startsConfirmed || e.task.Notes == nil {
 		return nil
 	}
-	text, _ := json.Marshal(sectionStart{e.Section + 1, e.Next.From.Offset, e.Next.From.Skip}) // plain data
-	return e.task.Notes.Set(ctx, notekey.NewestSection(e.task.Pipeline), string(text))
+	return sectionStart{e.Section + 1, e.Next.From.Offset, e.Next.From.Skip, e.Next.Preceding}.store(ctx, e.task)
+}
+
+// noteTimeout limits how long a reader waits for the state store, as during an election.
+const noteTimeout = 2 * time.Second
+
+// noteRows precedes the confirmation of a position, and reports whether that may follow. Ledgers skip rows by their numbers, and one
+// that gets only some of the rows cannot tell how many precede the confirmed offset.
+func (f *follower) noteRows(ctx context.Context, split plugin.Split, at positionToken) bool {
+	r := f.reader
+	isAppendOnly := func(t *record.Schema) bool { return !r.source.overwrites(r.task, t) }
+	isNew := split.ID == f.split.ID && split.At.Rows != f.notedRows && f.section.Number > 0
+	if !r.source.startsConfirmed || r.task.Notes == nil || !isNew || !slices.ContainsFunc(f.section.Tables, isAppendOnly) {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(ctx, noteTimeout)
+	defer cancel()
+	if err := (sectionStart{f.section.Number, at.Offset, at.Skip, split.At.Rows}).store(ctx, r.task); err != nil {
+		r.warn("the database keeps its log until a later checkpoint", "error", err)
+		return false
+	}
+	f.notedRows = split.At.Rows
+	return true
+}
+
+// position returns where the split of a section begins.
+func (s *section) position() (record.Position, error) {
+	if s.Preceding == 0 {
+		return record.Position{}, nil
+	}
+	token, err := json.Marshal(s.From)
+	return record.Position{Rows: s.Preceding, Token: token}, err
 }
 
 // continueSection lets a job that starts at its confirmed offset continue the last section of the canceled run, so that a ledger
-// skips the rows which were written beyond that offset.
-func (e *enumerator) continueSection(ctx context.Context) error {
+// skips the rows which were written beyond that offset. It returns section.Preceding.
+func (e *enumerator) continueSection(ctx context.Context) (preceding int64, _ error) {
 	continues := e.task.DeletedCheckpoint > 0 && e.source.startsConfirmed && !e.renewsSplits()
 	if !continues || e.task.Notes == nil {
-		return nil
+		return 0, nil
 	}
 	text, err := e.task.Notes.Get(ctx, notekey.NewestSection(e.task.Pipeline))
 	if err != nil || text == "" {
-		return err
+		return 0, err
 	}
 	var last sectionStart
 	if err := json.Unmarshal([]byte(text), &last); err != nil {
-		return err
+		return 0, err
 	}
 	e.Section = last.Number - 1
 	if e.source.db.Reached(last.Offset, e.From.Offset) {
 		e.From.Offset, e.From.Skip = last.Offset, last.Skip
 	}
-	return nil
+	return last.Rows, nil
 }
 
 // overtakesLedgers reports whether such a section begins beyond its positions in all ledgers. A ledger moves only with rows, so an

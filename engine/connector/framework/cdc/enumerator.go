@@ -125,12 +125,17 @@ func (e *enumerator) start(ctx context.Context) (err error) {
 				return err
 			}
 		}
-		if err := e.continueSection(ctx); err != nil {
+		preceding, err := e.continueSection(ctx)
+		if err != nil {
 			return err
 		}
 		e.Kept = first.Kept
 		e.States = first.States
-		return e.prepareFollowing(ctx)
+		if err := e.prepareFollowing(ctx); err != nil {
+			return err
+		}
+		e.Next.Preceding = preceding
+		return nil
 	}
 	pass := e.Section + 1
 	for _, t := range e.Tables { // the target of a mirror may have other rows

@@ -27,6 +27,8 @@ type follower struct {
 	skip    int64         // number of rows of the current transaction that an earlier session has read
 	current Transaction
 
+	notedRows int64 // see noteRows
+
 	outputs []output          // by table
 	muted   []bool            // by table; the table's rows are omitted
 	filters []*snapshotFilter // by table; nil for a table without snapshots

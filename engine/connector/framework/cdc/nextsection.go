@@ -288,9 +288,16 @@ func (e *enumerator) issueSection() (plugin.Split, error) {
 	}
 	e.Section++
 	e.Next = nil
+	if e.source.startsConfirmed {
+		next.Number = e.Section
+	}
+	at, err := next.position()
+	if err != nil {
+		return plugin.Split{}, err
+	}
 	data, err := json.Marshal(next)
 	// One subtask reads all sections, so its writers know the definitions of all tables.
-	return plugin.Split{ID: fmt.Sprintf("log:%d", e.Section), Data: data, Owner: logReader + 1}, err
+	return plugin.Split{ID: fmt.Sprintf("log:%d", e.Section), Data: data, At: at, Owner: logReader + 1}, err
 }
 
 // takeStale returns an incident for each table whose first copy was given up (see reader.giveUp) or outgrown.

@@ -132,7 +132,7 @@ func (r *reader) poll(ctx context.Context) (record.Event, error) {
 }
 
 // CheckpointComplete implements plugin.CheckpointListener. The database may forget what the checkpoint contains.
-func (r *reader) CheckpointComplete(_ context.Context, _ int64, splits []plugin.Split) error {
+func (r *reader) CheckpointComplete(ctx context.Context, _ int64, splits []plugin.Split) error {
 	for _, s := range splits {
 		if s.Table != "" || len(s.At.Token) == 0 {
 			continue
@@ -142,7 +142,7 @@ func (r *reader) CheckpointComplete(_ context.Context, _ int64, splits []plugin.
 			return err
 		}
 		r.doubt.reach(r.source.db, at.Offset)
-		if r.follower != nil {
+		if r.follower != nil && r.follower.noteRows(ctx, s, at) {
 			r.follower.confirm(at.Offset)
 		}
 	}

@@ -80,6 +80,10 @@ type section struct {
 	Unread bool `json:"unread,omitempty"`
 	// Reloaded names these tables instead if the section is a later one, see reload.go.
 	Reloaded []string `json:"reloaded,omitempty"`
+	// Number and Preceding are those of sectionStart, if the job starts at its confirmed offset. Preceding counts the rows of a
+	// canceled run before From.
+	Number    int   `json:"number,omitempty"`
+	Preceding int64 `json:"preceding,omitempty"`
 
 	start positionToken // the stored From, which sectionOf replaces by the position of the split
 }
