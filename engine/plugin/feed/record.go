@@ -1,6 +1,9 @@
 package feed
 
-import "slices"
+import (
+	"context"
+	"slices"
+)
 
 // Role is what a feed does to a table. The values are stored.
 type Role string
@@ -64,6 +67,17 @@ const (
 	Same
 )
 
+// Move says whether a source has files that were delivered from another folder.
+type Move uint8
+
+// The moves.
+const (
+	NotMoved    Move = iota
+	Recopied         // the folder is gone, and a file has the name and the bytes of one of its files, with another time
+	FilesMoved       // a file has left that folder, and a job cannot continue it
+	FolderMoved      // the folder is gone, and a file has the name, the size and the time of one of its files
+)
+
 // Witness is what a database or a bucket says about itself now.
 type Witness struct {
 	// Place is the address as the keys of delivered items have it. It is "" if they have none.
@@ -75,8 +89,11 @@ type Witness struct {
 	File     string // see Origin
 	// Folders has the absolute paths of the tables of a local source, by table.
 	Folders map[string]string
-	Slot    string   // the replication slot that the source reads, or ""
-	Slots   []string // those that the database has
+	// FindMove compares a table with the versions of the files that another job has delivered, by their paths. It may be nil.
+	FindMove func(ctx context.Context, table string, delivered map[string]string) (Move, error)
+
+	Slot  string   // the replication slot that the source reads, or ""
+	Slots []string // those that the database has
 }
 
 // Compare returns how a source compares with that of an earlier run. slots are its Witness.Slots.

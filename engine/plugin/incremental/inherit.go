@@ -56,6 +56,8 @@ type Estate struct {
 	list   List
 	feeds  map[string]bool
 	tracks []track
+	// renamed has the tracks whose tables the Heir calls otherwise, by ID.
+	renamed map[string]track
 }
 
 // Has reports whether the list has the position of a feed.
@@ -168,6 +170,9 @@ func (h *Heir) Inherit(ctx context.Context, e *Estate, move bool) error {
 	}
 	whole := List{Blobs: blobs, JobID: "inherit", folder: from}
 	if _, err := whole.refresh(ctx); err != nil {
+		return err
+	}
+	if err := whole.known.rename(e.renamed); err != nil {
 		return err
 	}
 	reserved := slices.Concat(in(splitsFolder, names), in(claimsFolder, names))

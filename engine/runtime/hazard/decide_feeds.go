@@ -106,6 +106,9 @@ func (d *decision) inherit(first fedTable, other advice.Arg) {
 
 func (d *decision) unknownFeed(first fedTable, other advice.Arg, names []string) {
 	remedy := advice.New("run that job instead, with the state that has its position; to add all rows anyway, %s", startOver)
+	if first.hasMoved {
+		remedy = advice.New("move the files back, or remove those that are loaded; to add all rows anyway, %s", startOver)
+	}
 	if saved := first.estate.SavedJob; saved != "" {
 		remedy = advice.New("to continue from its position, remove the saved job %s first; to add all rows anyway, %s", shown(saved), startOver)
 	}

@@ -33,6 +33,7 @@ type fedTable struct {
 	maskedBy string         // the run that masks them, unless it is an earlier run of the same copy
 	// hasSameTarget indicates that the rival has written this very database, and not one that it was copied from.
 	hasSameTarget bool
+	hasMoved      bool   // the rival has read the files in another folder
 	slot          string // that the source still keeps for the rival, or ""
 	// run is the rival's run, or for a cursor that of its claim. It has no ID unless this state knows it.
 	run    state.Job

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/db/state"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -86,19 +87,17 @@ func (g *Guard) cursorTables(ctx context.Context, p *plan.Pipeline, heir *increm
 			t.run, t.Claim = t.estate.Claimant, t.estate.Claim
 		}
 	}
+	if tables == nil {
+		return g.movedTables(ctx, p, version, found, heir)
+	}
 	return tables, nil
 }
 
-// respelledTables returns the tables of a copy whose source had another address, given that its target keeps no records. The name
-// of a copy ends with its target, so the history has the candidates.
+// respelledTables returns the tables of a copy whose source had another address, given that its target keeps no records.
 func (g *Guard) respelledTables(
 	ctx context.Context, p *plan.Pipeline, version change.Version, found *records.Pipeline, heir *incremental.Heir,
 ) (tables []fedTable, _ error) {
-	targetAt := strings.LastIndex(g.Name, " to ")
-	if targetAt < 0 || g.Jobs == nil || g.Intent.StartsOver {
-		return nil, nil
-	}
-	candidates, err := g.Jobs.LastRunsBySuffix(ctx, g.Name[targetAt:])
+	candidates, err := g.copiesToTarget(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -129,6 +128,15 @@ func (g *Guard) respelledTables(
 		}
 	}
 	return tables, nil
+}
+
+// copiesToTarget returns the last run of each copy that this one may continue. The name of a copy ends with its target.
+func (g *Guard) copiesToTarget(ctx context.Context) ([]state.Job, error) {
+	targetAt := strings.LastIndex(g.Name, " to ")
+	if !g.Intent.Copy || targetAt < 0 || g.Jobs == nil || g.Intent.StartsOver {
+		return nil, nil
+	}
+	return g.Jobs.LastRunsBySuffix(ctx, g.Name[targetAt:])
 }
 
 // recognizes is incremental.Estate.Recognizes. Buckets that a variable chooses may have equal objects by chance.

@@ -82,7 +82,8 @@ func (s *source) claim(ctx context.Context, task plugin.Task) (map[string]string
 	keepEarlierContents(all, earlier)
 	for _, c := range all {
 		wanted[c.key] = version(c.file)
-		if c.table.comparesContent || c.next.repeats {
+		hasMoved := c.table.withdraws && c.next.unchanged
+		if c.table.comparesContent || c.next.repeats || hasMoved {
 			wanted[c.key] = c.next.String()
 		}
 	}

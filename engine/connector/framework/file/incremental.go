@@ -62,6 +62,9 @@ func (s *source) Witness(context.Context) (feed.Witness, error) {
 	}
 	_, name := path.Split(bucket)
 	w := feed.Witness{Place: bucket, Database: name, Folders: map[string]string{}}
+	if bucket == "" {
+		w.FindMove = s.findMove
+	}
 	for _, t := range s.tables {
 		if a, ok := t.sys.(Absolute); ok && bucket == "" {
 			w.Folders[t.schema.Table()] = a.Absolute(t.root)

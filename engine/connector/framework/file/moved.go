@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"seikan/engine/plugin"
@@ -15,7 +16,7 @@ import (
 
 // A delivered file may come back under another name, as in the rotation of logs. Equal bytes alone do not prove that, because two
 // exports may have the same rows. The file must also have kept its time, or have a name that extends the old one. A file from
-// outside the job's present path must have kept its time and moved with its folder, because other folders may have other targets.
+// outside the job's present path must have moved with its folder, because other folders may have other targets.
 
 // listedHistory is a plugin.DeliveryHistory that tells its items and their versions, after a call of Known.
 type listedHistory interface {
@@ -64,7 +65,7 @@ func (t *table) originsOf(history plugin.DeliveryHistory, all []*candidate, clai
 			stem := stemOf(name)
 			out.byStem[stem] = append(out.byStem[stem], o)
 		}
-		if o.digest != 0 {
+		if o.digest != 0 || o.isOutside {
 			out.byContent[o.content] = append(out.byContent[o.content], o)
 		}
 	}
@@ -156,13 +157,14 @@ func (t *table) followMoves(ctx context.Context, task plugin.Task, all []*candid
 func (t *table) findOrigin(ctx context.Context, c *candidate, from origins) (*origin, error) {
 	namesakes := from.namesakes(c.file.Path)
 	isAlike := false
-	for _, o := range slices.Concat(namesakes, from.byContent[c.next.content]) {
+	for _, o := range slices.Concat(namesakes, from.byContent[c.next.content], from.byContent[content{size: c.file.Size}]) {
 		hasItsTime := o.hasSizeAndTime(c.file)
-		isProvable := !o.isClaim && !o.isTaken && o.digest != 0 && (hasItsTime || slices.Contains(namesakes, o))
-		if o.key == c.key || ((isAlike || o.isOutside) && !isProvable) {
+		isProvable := !o.isClaim && !o.isTaken && (hasItsTime || slices.Contains(namesakes, o)) && (o.digest != 0 || o.isProvedByTime())
+		mayBeNextPeriod := o.isOutside && t.rootVaries
+		if o.key == c.key || ((isAlike || mayBeNextPeriod) && !isProvable) {
 			continue
 		}
-		if o.isOutside && !t.movedWithFolder(ctx, o, c) {
+		if o.isOutside && !t.movedWithFolder(ctx, o.path, c.file) {
 			continue
 		}
 		next, err := t.continuation(ctx, o, c)
@@ -192,24 +194,32 @@ func (t *table) findOrigin(ctx context.Context, c *candidate, from origins) (*or
 	return nil, nil
 }
 
-// movedWithFolder reports whether an origin had the relative path of a candidate, in a folder that is known to be gone.
-func (t *table) movedWithFolder(ctx context.Context, o *origin, c *candidate) bool {
-	folder, hasSameName := strings.CutSuffix(o.path, "/"+relative(t.root, c.file.Path))
-	if !hasSameName || folder == "" {
-		return false
-	}
-	_, err := t.sys.Stat(ctx, folder)
+// isProvedByTime reports whether a file without a digest can be followed with its folder.
+func (o *origin) isProvedByTime() bool { return o.isOutside && !o.hasRoundTime() }
+
+// hasRoundTime reports whether other files may well have the same time, as in archives and images.
+func (o *origin) hasRoundTime() bool { return o.modified%int64(time.Second) == 0 }
+
+// movedWithFolder reports whether an earlier path has the relative path of a file, in a folder that is known to be gone.
+func (t *table) movedWithFolder(ctx context.Context, earlier string, f Info) bool {
+	folder, hasSameName := strings.CutSuffix(earlier, "/"+relative(t.root, f.Path))
+	return hasSameName && folder != "" && t.isGone(ctx, folder)
+}
+
+func (t *table) isGone(ctx context.Context, name string) bool {
+	_, err := t.sys.Stat(ctx, name)
 	return errors.Is(err, fs.ErrNotExist)
 }
 
 // continuation is compare for an origin and a candidate, which it does not read if the digests tell.
 func (t *table) continuation(ctx context.Context, o *origin, c *candidate) (delivery, error) {
-	if c.next.digest == 0 || c.file.Size != o.size {
+	isSame := o.digest == 0 && o.isProvedByTime() && o.hasSizeAndTime(c.file)
+	if !isSame && (c.next.digest == 0 || c.file.Size != o.size) {
 		return t.compare(ctx, o.content, o.from, c.file)
 	}
 	d := deliveryOf(c.file)
 	d.digest = c.next.digest
-	d.unchanged = d.digest == o.digest
+	d.unchanged = isSame || d.digest == o.digest
 	d.again = !d.unchanged
 	return d, nil
 }

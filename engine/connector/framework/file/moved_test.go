@@ -231,16 +231,46 @@ func TestTheFilesOfAMovedFolderAreNotDeliveredAgain(t *testing.T) {
 	i.send("1,a\n3,c\n")
 	i.expect("3|c")
 
+	i.expectCodes()
+
 	// The folder of another day may have the same rows.
 	i.must(os.RemoveAll(i.dir))
 	i.dir = t.TempDir()
 	i.send("1,a\n3,c\n")
 	i.expect("1|a 3|c")
+	i.expectCodes(report.RowsRepeated)
 
-	// So may the folder of another stage.
+	// The folder of another stage may have another target.
+	put(t, i.dir, map[string]string{"c": "4,d\n"})
+	i.expect("4|d")
 	next := t.TempDir()
-	i.must(os.Rename(filepath.Join(i.dir, "a"), filepath.Join(next, "a")))
+	i.must(os.Rename(filepath.Join(i.dir, "c"), filepath.Join(next, "c")))
 	i.dir = next
-	i.expect("1|a 3|c")
+	i.expect("4|d")
 	i.expectCodes()
+}
+
+func TestAFileWithoutADigestMovesWithItsFolderByItsTime(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		before, after time.Time
+		options, rows string
+		codes         []report.Code
+	}{
+		{time.Unix(1, 5), time.Unix(1, 5), "", "", nil},
+		{time.Unix(1, 5), time.Unix(1, 5), "on_changed_file = skip", "", nil},
+		{time.Unix(1, 0), time.Unix(1, 0), "", "1|a", []report.Code{report.RowsRepeated}},
+		{time.Unix(1, 5), time.Unix(2, 5), "", "1|a", nil},
+	} {
+		i := newInbox(t, asCSV+"on_changed_file = skip") // which stores what earlier releases did
+		i.send("1,a\n")
+		i.must(os.Chtimes(filepath.Join(i.dir, "a"), time.Time{}, c.before))
+		i.expect("1|a")
+		moved := filepath.Join(t.TempDir(), "moved")
+		i.must(os.Rename(i.dir, moved))
+		i.dir, i.options = moved, asCSV+c.options
+		i.must(os.Chtimes(filepath.Join(i.dir, "a"), time.Time{}, c.after))
+		i.expect(c.rows)
+		i.expectCodes(c.codes...)
+	}
 }

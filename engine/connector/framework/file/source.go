@@ -62,6 +62,7 @@ func (c Connector) newSource(spec *option.Spec) func(context.Context, plugin.Job
 				t.stamps = job.Has(release.StampedFiles) && t.format.Name() != binaryFormat
 				t.comparesContent = job.Has(release.FileDigests) && t.onChange != skipChanged
 				t.withdraws = job.Has(release.FileDigests)
+				t.rootVaries = hasVariable(block, "path")
 				s.varies = s.varies || t.listsObjects() || (t.stamps && t.cutsFiles())
 				s.tables = append(s.tables, t)
 			}

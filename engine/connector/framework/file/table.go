@@ -40,6 +40,7 @@ type table struct {
 	// comparesContent indicates that the list of delivered data gets digests, by which changes are judged.
 	comparesContent bool
 	withdraws       bool       // all nodes know the entries of withdraw.go and moved.go
+	rootVaries      bool       // the path has a variable
 	compared        sync.Map   // the answers of stillHas
 	successors      successors // see relocate
 	successorsOnce  sync.Once
