@@ -23,9 +23,6 @@ const (
 	passRejected = "rejected"
 )
 
-// rejectedInPass is why a table differs after such a pass.
-const rejectedInPass = "the copy has rejected rows, so it has not deleted the rows that the source lacks"
-
 // passRejections notes the rows that one source, transform or sink rejects during passes.
 type passRejections struct {
 	subtask *Subtask
@@ -113,14 +110,15 @@ func (c *Subtask) reportUnpruned(ctx context.Context, table string) error {
 	p := c.cfg.Pipeline
 	if mark := c.cfg.Task.OutOfSync; mark != nil {
 		first := p.Targets(table)[0]
-		return mark(ctx, p.Sinks[first.Sink].Tables[first.Table].Table, rejectedInPass+"; fix the cause, and resync the table", true)
+		const reason = "the copy has rejected rows, so it has not deleted the rows that the source lacks; fix the cause, and resync the table"
+		return mark(ctx, p.Sinks[first.Sink].Tables[first.Table].Table, reason, true)
 	}
 	task := c.cfg.Task
 	task.Differences = &c.differences
 	task.Report(report.Difference{
 		Code:   report.OutOfSync,
 		Table:  table,
-		Cause:  rejectedInPass,
+		Cause:  "the copy has rejected rows, so it has not deleted the rows that the source lacks",
 		Remedy: "fix the cause, and copy the table again",
 	})
 	return nil
