@@ -181,7 +181,7 @@ func GuardedPass(pipeline int, table string) Key { return key("guarded pass %d %
 // ExcludedColumns is a JSON array with the names and kinds of the columns of each captured table from which the job excludes some.
 func ExcludedColumns(pipeline int) Key { return key("excluded columns %d", pipeline) }
 
-// NewestSection is a JSON object with the number and the start of the section of the log that a job reads from a borrowed slot.
+// NewestSection is a JSON object with the number of the section of the log that a job reads from a borrowed slot, and where to continue it.
 func NewestSection(pipeline int) Key { return key("newest section %d", pipeline) }
 
 // SkippedTable is "true" if the source does not read a table, because its only sink would get the rows twice.
