@@ -123,7 +123,7 @@ func TestARestoreReportsOnlyEditsOfDeliveredFiles(t *testing.T) {
 		t.Run(fmt.Sprint("edited=", isEdited), func(t *testing.T) {
 			d := newSecondDay(t, "")
 			d.loadFiles("", "")
-			d.file("j.conf", fmt.Sprintf(`env { job.name = j, job.retry.times = 0, checkpoint.interval = 100, read_limit.rows_per_second = 20 }
+			d.file("j.conf", fmt.Sprintf(`env { job.name = j, strict = true, job.retry.times = 0, checkpoint.interval = 100, read_limit.rows_per_second = 20 }
 source { LocalFile { path = in, file_format_type = csv, schema { fields { id = int, total = int } } } }
 sink { %s }`, d.sink))
 			rows := strings.Repeat("2,2\n", 25) // until a checkpoint has the file before them

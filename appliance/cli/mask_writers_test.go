@@ -28,6 +28,7 @@ func TestACopyThatForgetsItsMaskIsRefused(t *testing.T) {
 	h.says(1, wouldExpose+"(?s).*--yes", copyTo(table)...)
 	h.says(1, wouldExpose, copyTo(table, "--replace")...)
 	h.says(1, wouldExpose, "copy", "sqlite:in.db", "sqlite:out.db")
+	h.says(1, wouldExpose, copyTo(table, "--query", "select id, email from people", "--key", "id")...)
 	h.expect("out.db", clearMails, "0")
 	h.output(0, copyTo("sqlite:other.db/people")...)
 	h.output(0, copyTo(table, "--yes")...)

@@ -42,9 +42,12 @@ type maskRoute struct {
 func (r *maskRoute) sink() *plan.SinkNode  { return r.pipeline.Sinks[r.at.Sink] }
 func (r *maskRoute) table() plan.SinkTable { return r.sink().Tables[r.at.Table] }
 
-// continues reports whether the route has the source and the target of a mask. A clone or a replica has the same private values.
+// continues reports whether the route has the source and the target of a mask. A clone or a replica has the same private values,
+// and so has a query or a view of the same database.
 func (r *maskRoute) continues(m mask) bool {
-	return r.own.Target.is(m.Target) && feed.Compare(m.Source, r.own.Source, nil) != feed.Other
+	own := r.own.Source
+	hasSameDatabase := own.Database != "" && own.Database == m.Source.Database && own.Address == m.Source.Address
+	return r.own.Target.is(m.Target) && (hasSameDatabase || feed.Compare(m.Source, own, nil) != feed.Other)
 }
 
 // isEmpty reports whether the target is known to have no rows.

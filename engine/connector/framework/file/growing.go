@@ -57,7 +57,8 @@ func (c *candidate) reportCutOff(task plugin.Task) {
 	}
 	task.ReportFor(c.table.schema.Table(), report.Difference{Code: report.RowsExtra, Example: c.file.Path,
 		Cause:  "an earlier run has read the last line of a file before it was complete, so the target may have its row cut off",
-		Remedy: "delete the cut-off row, unless the complete one has replaced it; min_file_age_seconds skips files that are being written"})
+		Remedy: "delete the cut-off row, unless the complete one has replaced it; min_file_age_seconds skips files that are being written",
+		Strict: report.PassesStrict}) // or no later run could deliver the complete row
 }
 
 // pausesMidLine reports whether a file has an openLine, and something shows that its writer will continue it.

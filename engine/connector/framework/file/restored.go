@@ -79,7 +79,8 @@ func (s *source) CheckRestored(task plugin.Task, state plugin.State, open []plug
 		if wasListed && wasAssigned && before != hashVersion(f) {
 			task.ReportFor(s.tables[table].schema.Table(), report.Difference{Code: report.ReadIncomplete, Example: f.Path,
 				Cause:  "the file was written again after an earlier attempt had delivered it, so the target may have an earlier version",
-				Remedy: "delete the rows of the file from the target, and load it again"})
+				Remedy: "if its rows have changed, delete them from the target, and load the file again",
+				Strict: report.PassesStrict}) // an editor may have rewritten the same bytes
 		}
 	}
 	saved.Listed = s.listed()

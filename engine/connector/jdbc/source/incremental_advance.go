@@ -84,7 +84,7 @@ func (e *enumerator) findCursors(ctx context.Context, log *slog.Logger) (all []*
 // findNewest reads the greatest values of the column, and finds out what they stand for.
 func (a *advance) findNewest(ctx context.Context) (err error) {
 	t, config := a.table, a.source.config
-	a.facts = settling{low: a.low, pending: a.stored.Pending, overlaps: t.overlapGiven}
+	a.facts = settling{low: a.low, pending: a.stored.Pending, overlaps: t.overlapGiven, seen: a.facts.seen}
 	if a.facts.newest, a.reaches, err = a.newest(ctx, a.low, nil, trailingRows); err != nil {
 		return err
 	}

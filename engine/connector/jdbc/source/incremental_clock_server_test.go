@@ -177,6 +177,23 @@ func TestRowsBelowACursorOfLocalTimesAreFound(t *testing.T) {
 	})
 }
 
+func TestARecentCursorOfAnEarlierReleaseContinues(t *testing.T) {
+	t.Parallel()
+	eachDatabase(t, func(t *testing.T, part string, newDatabase func() string) {
+		db, local := newDatabase(), "datetime(6)"
+		if part == "postgres" {
+			local = "timestamp"
+		}
+		recent := time.Now().UTC().Add(-time.Hour).Format(time.DateTime)
+		jdbctest.Exec(t, db, "CREATE TABLE t (id int PRIMARY KEY, v "+local+")", "INSERT INTO t VALUES (1, '"+recent+"')")
+		job := &earlier{overwrites: true, mixed: true}
+		job.expect(t, db, "1", "")
+		job.mixed = false
+		job.expect(t, db, "1", "")
+		job.expect(t, db, "1", "")
+	})
+}
+
 func TestAViewWithAClockGetsItsTiesAndReportsReplacedOnes(t *testing.T) {
 	t.Parallel()
 	eachDatabase(t, func(t *testing.T, part string, newDatabase func() string) {

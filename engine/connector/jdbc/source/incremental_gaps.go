@@ -78,7 +78,13 @@ func (a *advance) reportGaps() {
 		a.report(gaps[g])
 	}
 	for _, name := range a.next.Unfilled {
-		a.reportUnfilled(name, "")
+		a.task.Report(report.Difference{
+			Code:   report.ValuesNulled,
+			Table:  a.table.schema.Table(),
+			Column: name,
+			Cause:  "the rows of earlier runs lack the values of new columns, because copying them again would duplicate them",
+			Remedy: startOver,
+		})
 	}
 	isUnguarded := a.facts.activity.Hidden != "" && a.facts.scale != ids && !a.facts.overlaps
 	if !isUnguarded || a.upserts || a.greatest == nil {
@@ -93,14 +99,14 @@ func (a *advance) reportGaps() {
 	})
 }
 
-func (a *advance) reportUnfilled(column string, strict report.Strictness) {
+func (a *advance) reportEmpty(column string) {
 	a.task.Report(report.Difference{
 		Code:   report.ValuesNulled,
 		Table:  a.table.schema.Table(),
 		Column: column,
-		Cause:  "the rows of earlier runs lack the values of new columns, because copying them again would duplicate them",
+		Cause:  "the column is null in all rows of the target, but has values in rows that earlier runs have copied",
 		Remedy: startOver,
-		Strict: strict,
+		Strict: report.PassesStrict,
 	})
 }
 
@@ -175,14 +181,14 @@ func (a *advance) checkColumns(ctx context.Context) error {
 				continue
 			}
 		}
+		if isEmpty { // the user may have cleared the column, so it is not copied unasked
+			a.reportEmpty(name)
+			continue
+		}
 		if a.upserts {
 			report.LogStep(a.log, "the table is read in full, because it has a new column", "table", t.schema.Table(), "column", name)
 			a.rewind(nil)
 			return nil
-		}
-		if isEmpty { // the values may also be updates, which the job misses by design
-			a.reportUnfilled(name, report.PassesStrict)
-			continue
 		}
 		a.next.Unfilled = append(a.next.Unfilled, name)
 	}

@@ -309,18 +309,18 @@ func TestReusedIDsOfSQLiteArriveOrAreReported(t *testing.T) {
 		keyed.expect(t, db, "1 2 3 4 5", "")
 		appended.expect(t, db, "1 2 3 4 5", "")
 		jdbctest.Exec(t, db, strings.Split(c.change, ";")...)
-		keyed.expect(t, db, c.upserted, "")
+		keyed.expect(t, db, "3", c.warning)
 		appended.expect(t, db, c.appended, c.warning)
 		keyed.expect(t, db, "", "")
 		appended.expect(t, db, "", "")
 	}
 }
 
-func TestAColumnThatAnEarlierReleaseHasNotFilledIsFilledOrReported(t *testing.T) {
+func TestAColumnThatAnEarlierReleaseHasNotFilledIsReported(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ column, upserted, warning string }{
-		{"note TEXT DEFAULT 'open'", "1 2 3", "column=note"},
-		{"note TEXT", "3", ""},
+	for _, c := range []struct{ column, warning string }{
+		{"note TEXT DEFAULT 'open'", "column=note"},
+		{"note TEXT", ""},
 	} {
 		db := jdbctest.SQLiteFile(t, "CREATE TABLE t (v INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1), (2)")
 		keyed, appended := &earlier{overwrites: true, mixed: true}, &earlier{mixed: true}
