@@ -20,7 +20,7 @@ func TestTheFirstLiveCopy(t *testing.T) {
 	shop := r.UseServers("postgres", "mysql")
 	r.Must(fmt.Sprintf("mysql -e 'CREATE DATABASE %[1]s'; psql -c 'CREATE DATABASE %[1]s'", shop))
 	r.Follow(strings.Split(manual.Page(t, "cdc.md"), "\n## ")[1])
-	r.Must("seikan verify shop.conf")
+	r.Follow("```sh\nseikan verify shop.conf\n```")
 }
 
 // TestTheREADMECopiesADatabase runs the commands for servers, which must print no warning.
