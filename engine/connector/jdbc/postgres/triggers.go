@@ -47,7 +47,7 @@ func (d server) Triggers(ctx context.Context, conn *sql.Conn, tables []record.Ta
 // argument names, and one in another language to set any.
 func (d server) TriggerTexts(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (out []dialect.TriggerText, _ error) {
 	const list = `SELECT r.n, t.tgname, pg_get_triggerdef(t.oid) || '; ' || CASE WHEN l.lanname = 'plpgsql' THEN p.prosrc
-    WHEN l.lanname IN ('c', 'internal') THEN 'NEW.' || quote_ident(split_part(encode(t.tgargs, 'escape'), chr(92) || '000', 1)) || ' := 0'
+    WHEN l.lanname IN ('c', 'internal') THEN 'NEW.' || quote_ident(split_part(encode(t.tgargs, 'escape'), chr(92) || '000', 1)) || ' := NEW'
     ELSE 'NEW := 0' END
 FROM ` + namedTables + ` JOIN pg_trigger t ON t.tgrelid = r.oid AND NOT t.tgisinternal
 JOIN pg_proc p ON p.oid = t.tgfoid JOIN pg_language l ON l.oid = p.prolang

@@ -135,10 +135,9 @@ func (j *joined) checkTriggers(ctx context.Context, conn *sql.Conn, to report.Re
 		return err
 	}
 	set.report(to)
-	if set, err = findSettingTriggers(ctx, conn, j.tables); err != nil {
+	if err := reportSettingTriggers(ctx, conn, j.tables, to); err != nil {
 		return err
 	}
-	set.report(to)
 	j.checked.Store(true)
 	return nil
 }
