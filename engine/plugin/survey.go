@@ -133,8 +133,12 @@ type SurveyRequest struct {
 // Survey is what the existing tables of a target mean for a run.
 type Survey struct {
 	Tables []SurveyedTable // one for each table of the sink
-	// Read names the targets that a reader reads, and the tables of the source that the sink's own SQL would empty.
+	// Read names the targets that a reader reads.
 	Read []string
+	// ReadIndirectly indicates that the reader uses those only in a stored routine or in a condition.
+	ReadIndirectly bool
+	// Deleted names the tables of the source whose rows the sink's own SQL would delete before they are read.
+	Deleted []string
 	// ComparedServers indicates that the servers have answered for Read.
 	ComparedServers bool
 	// ReadCutovers indicates that the user may read the record of cutovers, or that the target has none.

@@ -103,7 +103,7 @@ func TestP15AJobReplacesNoTableThatItReadsThroughAFunction(t *testing.T) {
 				return ownDatabaseJob(t, d, "SELECT "+call+" AS price", "data_save_mode = DROP_DATA")
 			}
 			for _, call := range c.refused {
-				contains(t, seikan(t, t.TempDir(), 3, "run", replacing(call)), readsItself)
+				contains(t, seikan(t, t.TempDir(), 3, "run", replacing(call)), "a routine or a condition of the source uses the target")
 			}
 			contains(t, seikan(t, t.TempDir(), 3, "run", deleting(t, d, "TRUNCATE TABLE prices", "SELECT own() AS price")), readsItself)
 			d.expect("SELECT * FROM prices ORDER BY price", "10, 20")
@@ -111,6 +111,41 @@ func TestP15AJobReplacesNoTableThatItReadsThroughAFunction(t *testing.T) {
 				seikan(t, t.TempDir(), 0, "run", replacing(call))
 				d.expect("SELECT * FROM prices", "5")
 			}
+		})
+	}
+}
+
+func TestP15CustomSQLDeletesNoSourceRowsThroughOtherStatements(t *testing.T) {
+	t.Parallel()
+	const merge = "MERGE INTO prices p USING seasons s ON s.id = p.season WHEN MATCHED "
+	for kind, c := range map[string]struct {
+		routines        string
+		refused, others []string
+	}{
+		"postgres": {
+			`CREATE PROCEDURE clear() LANGUAGE sql AS 'DELETE FROM prices'; CREATE PROCEDURE tidy() LANGUAGE sql AS 'DELETE FROM archive';
+			CREATE FUNCTION cleared() RETURNS void LANGUAGE sql BEGIN ATOMIC DELETE FROM prices WHERE season = 1; END`,
+			[]string{"WITH d AS (DELETE FROM prices RETURNING *) INSERT INTO archive SELECT * FROM d", "DO 'BEGIN CALL clear(); END'",
+				"SELECT cleared()", merge + "THEN DELETE"},
+			[]string{"CALL tidy(); " + merge + "AND p.price < 0 THEN DELETE"},
+		},
+		"mariadb": {
+			"CREATE PROCEDURE clear() DELETE FROM prices; CREATE PROCEDURE tidy() DELETE FROM prices WHERE season = 2",
+			[]string{"CALL clear"}, []string{"CALL tidy()"},
+		},
+	} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			d := newDatabase(t, kind, `CREATE TABLE prices (season int, price int); INSERT INTO prices VALUES (1, 10);
+				CREATE TABLE archive (season int, price int); CREATE TABLE seasons (id int); INSERT INTO seasons VALUES (1); `+c.routines)
+			const query = "SELECT 2 AS season, price FROM prices WHERE season = 1"
+			for _, customSQL := range c.refused {
+				contains(t, seikan(t, t.TempDir(), 3, "run", deleting(t, d, customSQL, query)), "custom_sql, or a routine that it calls")
+			}
+			for _, customSQL := range c.others {
+				seikan(t, t.TempDir(), 0, "run", deleting(t, d, customSQL, query))
+			}
+			d.expect("SELECT * FROM prices ORDER BY season", "1 10, 2 10")
 		})
 	}
 }

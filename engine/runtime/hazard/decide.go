@@ -39,7 +39,7 @@ type decision struct {
 
 // run applies the rules until one refuses the run, because the later ones would describe what does not happen.
 func (d *decision) run() {
-	rules := []func(){d.sameTable, d.cutover, d.otherCutover, d.feeds}
+	rules := []func(){d.deletedSource, d.sameTable, d.cutover, d.otherCutover, d.feeds}
 	if d.isNew {
 		rules = append(rules, d.nameClashes, d.leftRows, d.listing, d.unfitTables, d.outsideRows, d.linkedTables, d.existingRows)
 	}
@@ -66,8 +66,24 @@ func (d *decision) addMessage(kind Kind, level Level, message *advice.Message) {
 	d.hazards = append(d.hazards, Hazard{Kind: kind, Level: level, Message: message, Pipeline: d.pipeline, Sink: d.sink})
 }
 
+func (d *decision) deletedSource() {
+	if d.Deleted == nil {
+		return
+	}
+	d.add(SameTable, Refusal,
+		advice.New("custom_sql, or a routine that it calls, deletes rows of the source, so the job would overwrite what it reads: %s",
+			list(d.Deleted)),
+		advice.New("change custom_sql so that it keeps the rows that the source selects"))
+}
+
 func (d *decision) sameTable() {
 	if d.read == nil {
+		return
+	}
+	if d.ReadIndirectly {
+		d.add(SameTable, Refusal,
+			advice.New("a routine or a condition of the source uses the target, so the job would overwrite what it reads: %s", list(d.read)),
+			advice.New("write to another table, or keep the rows of the target"))
 		return
 	}
 	d.add(SameTable, Refusal,

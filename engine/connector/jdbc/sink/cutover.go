@@ -116,7 +116,7 @@ func (v *survey) findCutovers(ctx context.Context) error {
 		return err
 	}
 	// A job that updates a table of the new database has a source with the name of the old one.
-	own, err := v.readBy(ctx, v.request.Source)
+	own, err := v.readBy(ctx, v.request.Source, v.sinks[0].effect())
 	if err != nil && !retry.IsPermanent(err) {
 		return err
 	}

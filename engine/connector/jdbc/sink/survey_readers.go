@@ -15,9 +15,14 @@ import (
 // findReaders finds the targets that a source of the job reads.
 func (v *survey) findReaders(ctx context.Context) error {
 	for _, reader := range v.request.Readers {
-		read, err := v.readBy(ctx, reader)
+		effect := v.sinks[0].effect()
+		read, err := v.readBy(ctx, reader, effect)
 		if err != nil {
 			return err
+		}
+		if read != nil && effect == source.Replaces {
+			direct, err := v.readBy(ctx, reader, source.Updates)
+			v.ReadIndirectly = direct == nil && err == nil
 		}
 		for _, i := range read {
 			v.Read = append(v.Read, v.sinks[i].Path.String())
@@ -28,12 +33,12 @@ func (v *survey) findReaders(ctx context.Context) error {
 }
 
 // readBy returns the indexes of the targets that a source reads.
-func (v *survey) readBy(ctx context.Context, reader plugin.Source) ([]int, error) {
+func (v *survey) readBy(ctx context.Context, reader plugin.Source, effect source.Effect) ([]int, error) {
 	from, s := nativeSource(reader), v.sinks[0]
 	if from == nil || from.Dialect().Traits().Flavor != s.Dialect.Traits().Flavor {
 		return nil, nil
 	}
-	to := source.Destination{Dialect: s.Dialect, Config: s.c, Conn: v.conn, Tables: pathsOf(v.sinks), Effect: s.effect()}
+	to := source.Destination{Dialect: s.Dialect, Config: s.c, Conn: v.conn, Tables: pathsOf(v.sinks), Effect: effect}
 	if len(v.sinks) > 1 {
 		return from.ReadsOf(ctx, to)
 	}
@@ -79,8 +84,17 @@ func (s *sink) effect() source.Effect {
 func (v *survey) findEmptiedSources(ctx context.Context) error {
 	d := v.first.Dialect
 	to := source.Destination{Dialect: d, Config: v.first.c, Conn: v.conn, Effect: source.Empties}
+	inlined := map[string]string{} // by custom_sql
 	for _, s := range v.sinks {
-		for _, name := range sqltext.EmptiedTables(sqltext.Scan(s.customSQL, d.Traits().Flavor)) {
+		if _, isKnown := inlined[s.customSQL]; isKnown {
+			continue
+		}
+		script, err := source.Inline(ctx, v.conn, d, s.customSQL)
+		if err != nil {
+			return err
+		}
+		inlined[s.customSQL] = script
+		for _, name := range sqltext.EmptiedTables(sqltext.Scan(script, d.Traits().Flavor)) {
 			if path := pathInSQL(d, name); !slices.Contains(to.Tables, path) {
 				to.Tables = append(to.Tables, path)
 			}
@@ -88,13 +102,13 @@ func (v *survey) findEmptiedSources(ctx context.Context) error {
 	}
 	read, err := nativeSource(v.request.Source).ReadsOf(ctx, to)
 	for _, i := range read {
-		v.Read = append(v.Read, to.Tables[i].String())
+		v.Deleted = append(v.Deleted, to.Tables[i].String())
 	}
 	if err != nil {
 		return err
 	}
 	for _, s := range v.sinks {
-		if err := v.findDeletedInput(ctx, s); err != nil {
+		if err := v.findDeletedInput(ctx, s, inlined[s.customSQL]); err != nil {
 			return err
 		}
 	}
@@ -102,9 +116,13 @@ func (v *survey) findEmptiedSources(ctx context.Context) error {
 }
 
 // findDeletedInput finds out whether custom_sql would delete rows of a target that the source has yet to read, and so could not
-// write again.
-func (v *survey) findDeletedInput(ctx context.Context, s *sink) error {
-	deletions := sqltext.Deletions(s.customSQL, s.Dialect.Traits().Flavor, s.Path.Table)
+// write again. script is its sqltext.Inline.
+func (v *survey) findDeletedInput(ctx context.Context, s *sink, script string) error {
+	flavor := s.Dialect.Traits().Flavor
+	if sqltext.Inserts(sqltext.Scan(script, flavor), s.Path.Table) { // a routine or a MERGE may renew the rows
+		script = s.customSQL
+	}
+	deletions := sqltext.Deletions(script, flavor, s.Path.Table)
 	if deletions == nil {
 		return nil
 	}
@@ -119,7 +137,7 @@ func (v *survey) findDeletedInput(ctx context.Context, s *sink) error {
 			return err
 		}
 		if reads {
-			v.Read = append(v.Read, s.Path.String())
+			v.Deleted = append(v.Deleted, s.Path.String())
 			return nil
 		}
 	}

@@ -4,7 +4,9 @@ import (
 	"context"
 	"database/sql"
 	"slices"
+	"strings"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
@@ -25,7 +27,7 @@ func (s *Source) tablesOfRoutines(ctx context.Context, conn *sql.Conn, withoutFi
 			}
 		}
 	}
-	definitions, err := s.definitionsBehind(ctx, conn, queries)
+	definitions, err := definitionsBehind(ctx, conn, s.dialect, queries)
 	if err != nil {
 		return nil, err
 	}
@@ -71,4 +73,37 @@ func (d definition) tables(flavor sqltext.Flavor) (names []sqltext.Tokens) {
 		}
 	}
 	return names
+}
+
+// Inline returns sqltext.Inline of a script, with the routines of a Native database. A routine counts as unknown if its name is
+// ambiguous, or if it looks for tables in another schema than the script.
+func Inline(ctx context.Context, conn *sql.Conn, d dialect.Dialect, script string) (string, error) {
+	flavor := d.Traits().Flavor
+	plain := sqltext.Inline(script, flavor, nil)
+	if d.Abilities().Server == nil || sqltext.Calls(sqltext.Scan(plain, flavor)) == nil {
+		return plain, nil
+	}
+	definitions, err := definitionsBehind(ctx, conn, d, []string{plain})
+	var ownSchema string
+	if err == nil {
+		current := map[sqltext.Flavor]string{sqltext.PostgreSQL: "SELECT current_schema()", sqltext.MySQL: "SELECT DATABASE()"}
+		err = dialect.Texts(ctx, conn, d, current[flavor], nil, func(row []string) { ownSchema = row[0] })
+	}
+	if retry.IsPermanent(err) { // the user may not ask
+		return plain, nil
+	}
+	isOwn := func(schema sqltext.Token) bool { return strings.EqualFold(schema.Name(), ownSchema) }
+	bodies := map[string]string{}
+	for _, found := range definitions {
+		name := strings.ToLower(found.routine)
+		_, isAmbiguous := bodies[name]
+		schemas := slices.DeleteFunc(sqltext.Scan(found.schemas, flavor), func(t sqltext.Token) bool {
+			return t.Is(",", "pg_catalog", `"$user"`, `""`)
+		})
+		if isAmbiguous || (len(schemas) > 0 && !isOwn(schemas[0])) {
+			found.text = ""
+		}
+		bodies[name] = found.text
+	}
+	return sqltext.Inline(script, flavor, bodies), err
 }

@@ -41,12 +41,12 @@ func (s *Source) ViewQueries(ctx context.Context) (queries []string, err error) 
 			}
 			return err
 		}
-		definitions, err := s.definitionsBehind(ctx, conn, from)
+		definitions, err := definitionsBehind(ctx, conn, s.dialect, from)
 		for _, d := range definitions {
 			if d.isOpaque(s.dialect.Traits().Flavor) {
 				d.text = ""
 			}
-			queries = append(queries, d.text)
+			queries = append(queries, sqltext.WithoutComments(d.text, s.dialect.Traits().Flavor))
 		}
 		return err
 	})
@@ -68,23 +68,19 @@ func (s *Source) unstoredQueries() (queries []string) {
 
 // definitionsBehind returns the views and routines that some queries use, also through others. It goes by names, so it may also
 // return a view whose name a query uses for something else.
-func (s *Source) definitionsBehind(ctx context.Context, conn *sql.Conn, queries []string) (found []definition, _ error) {
-	flavor := s.dialect.Traits().Flavor
+func definitionsBehind(ctx context.Context, conn *sql.Conn, database dialect.Dialect, queries []string) (found []definition, _ error) {
+	flavor := database.Traits().Flavor
 	texts := slices.Clone(queries)
 	for known := -1; len(found) > known && texts != nil; {
 		known = len(found)
 		var called []string
 		for _, text := range texts {
-			tokens := sqltext.Scan(text, flavor)
-			for _, name := range sqltext.Calls(tokens) {
+			for _, name := range sqltext.Calls(sqltext.Scan(text, flavor)) {
 				called = append(called, strings.ToLower(name.Name()))
 			}
-			if tokens.At(0).Is("CALL") { // MySQL needs no parentheses
-				called = append(called, strings.ToLower(tokens[len(tokens)-1].Name()))
-			}
 		}
-		list := s.dialect.Abilities().Native.Views(namesIn(texts, flavor))
-		err := dialect.Texts(ctx, conn, s.dialect, list, nil, func(row []string) {
+		list := database.Abilities().Native.Views(namesIn(texts, flavor))
+		err := dialect.Texts(ctx, conn, database, list, nil, func(row []string) {
 			d := definition{text: row[0], routine: row[1], schemas: row[2]}
 			isUsed := d.routine == "" || slices.Contains(called, strings.ToLower(d.routine))
 			if isUsed && !slices.Contains(found, d) {

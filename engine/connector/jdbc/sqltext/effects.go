@@ -23,23 +23,36 @@ func WrittenTable(statement Tokens) Tokens {
 
 // EmptiedTables returns the names of the tables that a script drops or empties without a condition, and does not fill again.
 func EmptiedTables(script Tokens) (names []Tokens) {
-	for len(script) > 0 {
-		end := script.Find(";")
-		statement := script[:end]
-		script = script[min(end+1, len(script)):]
-		if _, rest := WithClause(statement); rest.At(0).Is("DELETE") {
-			statement = rest
+	for _, whole := range script.statements() {
+		if mayCall(whole) {
+			names = nil
 		}
-		deletesAll := statement.At(0).Is("DELETE") && statement.Find("WHERE", "JOIN", "LIMIT") == len(statement)
-		drops := statement.At(0).Is("DROP") && statement.At(1).Is("TABLE")
-		if !deletesAll && !drops && !statement.At(0).Is("TRUNCATE") {
-			names = slices.DeleteFunc(names, func(name Tokens) bool { return mayFill(statement, name) })
-			continue
+		with, rest := WithClause(whole)
+		var parts []Tokens
+		for _, definition := range with.Split() {
+			body, _ := definition[definition.Find("AS"):].Group()
+			parts = append(parts, body)
 		}
-		for _, item := range statement[1:].Split() {
-			if name := leadingName(item); name != nil {
-				names = append(names, name)
+		for _, statement := range append(parts, rest) {
+			emptied := emptiedBy(statement)
+			if emptied == nil {
+				names = slices.DeleteFunc(names, func(name Tokens) bool { return mayFill(statement, name) })
 			}
+			names = append(names, emptied...)
+		}
+	}
+	return names
+}
+
+func emptiedBy(statement Tokens) (names []Tokens) {
+	deletesAll := statement.At(0).Is("DELETE") && statement.Find("WHERE", "JOIN", "LIMIT") == len(statement)
+	drops := statement.At(0).Is("DROP") && statement.At(1).Is("TABLE")
+	if !deletesAll && !drops && !statement.At(0).Is("TRUNCATE") {
+		return nil
+	}
+	for _, item := range statement[1:statement.Find("USING", "RETURNING")].Split() {
+		if name := leadingName(item); name != nil {
+			names = append(names, name)
 		}
 	}
 	return names
@@ -60,9 +73,17 @@ func Selection(statement Tokens) (from, condition Tokens) {
 	return rest[:where], rest[where+1:]
 }
 
+// mayCall reports whether a statement may run other SQL, which may fill any table.
+func mayCall(statement Tokens) bool {
+	mayBeStored := func(name Token) bool { return !name.Is("COUNT", "SELECT", "FROM", "IN", "EXISTS") }
+	selectsCall := statement.At(0).Is("SELECT", "PERFORM") && slices.ContainsFunc(Calls(statement), mayBeStored)
+	return selectsCall || statement.At(0).Is("CALL", "DO", "EXECUTE")
+}
+
 func mayFill(statement, name Tokens) bool {
 	isTable := func(token Token) bool { return strings.EqualFold(token.Name(), name[len(name)-1].Name()) }
-	return statement.At(0).Is("CALL", "DO", "SELECT") || slices.ContainsFunc(statement, isTable)
+	onlyReads := statement.At(0).Is("SELECT", "ANALYZE") && statement.Find("INTO") == len(statement)
+	return !onlyReads && slices.ContainsFunc(statement, isTable)
 }
 
 // leadingName returns the parts of the name that follows the verb of a statement and its modifiers.

@@ -107,11 +107,17 @@ func (r TableReference) IsDefinedIn(script Tokens) bool {
 	return false
 }
 
-// Calls returns the words and names that a parenthesis follows. Some are keywords or types.
+// Calls returns the words and names that a parenthesis follows, and the procedure of a CALL without one. Some are keywords or types.
 func Calls(ts Tokens) (names []Token) {
 	for i, t := range ts {
 		if first := t.Text[:1]; ts.At(i+1).Is("(") && !strings.Contains("()[,;=<>!+-*/%|&^~:", first) {
 			names = append(names, t)
+		}
+		if !t.Is("CALL") {
+			continue
+		}
+		if name := leadingName(ts[i+1:]); name != nil && ts.At(i+2*len(name)).Is("", ";") { // MySQL needs none
+			names = append(names, name[len(name)-1])
 		}
 	}
 	return names
