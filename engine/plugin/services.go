@@ -49,7 +49,7 @@ type EarlierRuns struct {
 	// AcceptedSchemas returns what earlier runs of a batch job have written, for a pipeline. It is nil unless the plan is for a run.
 	AcceptedSchemas func(ctx context.Context, pipeline int) (AcceptedSchemas, error)
 	// JobNotes are the notes of the run. Get returns what any run of the same job has last set. JobNotes is nil
-	// while a file is only checked.
+	// while a file is only checked. In the plan of a comparison or a repair, Set has no effect.
 	JobNotes Notes
 	// OldTableNames reports whether this run or an earlier one lacks release.QueryTableNames. It may be nil; see Job.KeepsTableNames.
 	OldTableNames func(ctx context.Context) (bool, error)

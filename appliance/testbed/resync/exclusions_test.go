@@ -42,6 +42,14 @@ func TestANewRunExcludesARenamedColumn(t *testing.T) {
 
 		resubmit("DELETE FROM accounts WHERE id > 1")
 		j.has(accountsInTarget, "1 30 7")
+
+		j.seikan("jobs", "stop", "resync")
+		<-j.process.Ended
+		j.target.run("ALTER TABLE accounts ADD word text")
+		j.seikan("verify", j.file(), "--wait", "0s")
+		j.target.run("DELETE FROM accounts")
+		j.seikan("verify", j.file(), "--wait", "0s", "--repair", "--yes")
+		j.has(accountsInTarget, "1 30 7 NULL")
 	})
 }
 

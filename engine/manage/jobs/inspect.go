@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/job"
@@ -72,6 +73,9 @@ func (s *Service) Inspect(ctx context.Context, subject Subject) (*Inspection, er
 	if common, err = s.withOldRulesOf(ctx, common, subject.Run, Draft{File: subject.File, Path: subject.Path}); err != nil {
 		return nil, err
 	}
+	if common.JobNotes, err = s.notesOf(ctx, subject); err != nil {
+		return nil, err
+	}
 	if j, invalid := submit.FromFile(submit.Request{Path: subject.Path}, subject.File); invalid == nil { // otherwise the plan fails
 		if common.Compatibility, err = s.lastCompatibility(ctx, subject.File, j.Identity(), common.Compatibility); err != nil {
 			return nil, err
@@ -89,6 +93,30 @@ func (s *Service) Inspect(ctx context.Context, subject Subject) (*Inspection, er
 		}
 	}
 	return &Inspection{Plan: p, service: s, subject: subject, common: common}, nil
+}
+
+// readOnlyNotes discard what a plugin notes.
+type readOnlyNotes struct{ plugin.Notes }
+
+// Set implements plugin.Notes.
+func (readOnlyNotes) Set(context.Context, notekey.Key, string) error { return nil }
+
+// notesOf returns what the runs of a subject's job have noted, such as the new names of excluded columns, or nil.
+func (s *Service) notesOf(ctx context.Context, subject Subject) (_ plugin.Notes, err error) {
+	if s.State == nil {
+		return nil, nil
+	}
+	notes := state.InheritedNotes{Notes: s.State.Notes(subject.Run.ID)}
+	if subject.Run.ID != "" {
+		notes.Name, notes.File, err = s.State.Identity(ctx, subject.Run)
+		return readOnlyNotes{notes}, err
+	}
+	j, invalid := submit.FromFile(submit.Request{Path: subject.Path}, subject.File)
+	if invalid != nil || j.Identity() == (submit.Identity{}) {
+		return nil, nil
+	}
+	notes.Name, notes.File = j.Identity().Name, j.Identity().File
+	return readOnlyNotes{notes}, nil
 }
 
 // InspectRun is Inspect for a client of a node. The error is a state.ErrConflict without secrets if the run cannot be planned here.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 
 	"seikan/engine/foundation/notekey"
@@ -80,7 +82,8 @@ type knownOrigins struct {
 func (k *knownOrigins) load(ctx context.Context, job plugin.Job) error {
 	saved, err := SavedTables(ctx, job)
 	k.logged = byName(saved)
-	if err != nil || len(saved) > 0 || job.JobNotes == nil || !job.Has(release.Feeds) {
+	mayRunOnOlderNodes := job.ID != "" && !job.Has(release.Feeds)
+	if err != nil || len(saved) > 0 || job.JobNotes == nil || mayRunOnOlderNodes {
 		return err
 	}
 	k.earlier, err = readExclusionsNote(ctx, job.JobNotes, job.Pipeline)
@@ -134,7 +137,7 @@ func (k *knownOrigins) infer(before, after *record.Schema) map[string]origin {
 // pass reports the columns that a new run excludes only for their earlier names, and writes the run's note.
 func (k *knownOrigins) pass(ctx context.Context, job plugin.Job, capture Capture) error {
 	if k.earlier == nil {
-		return nil
+		return k.noteLogged(ctx, job, capture)
 	}
 	var tables []*record.Schema
 	for _, t := range capture.Tables() {
@@ -155,6 +158,22 @@ func (k *knownOrigins) pass(ctx context.Context, job plugin.Job, capture Capture
 		return nil
 	}
 	return job.JobNotes.Set(ctx, notekey.ExcludedColumns(job.Pipeline), exclusionsNote(capture, tables))
+}
+
+// noteLogged writes the note of a restored run that has none, because an earlier release has begun it.
+func (k *knownOrigins) noteLogged(ctx context.Context, job plugin.Job, capture Capture) error {
+	if len(k.logged) == 0 || job.JobNotes == nil || job.Checked || job.Started {
+		return nil
+	}
+	key := notekey.ExcludedColumns(job.Pipeline)
+	if noted, err := job.JobNotes.Get(ctx, key); err != nil || noted != "" {
+		return err
+	}
+	text := exclusionsNote(capture, slices.Collect(maps.Values(k.logged)))
+	if text == "" {
+		return nil
+	}
+	return job.JobNotes.Set(ctx, key, text)
 }
 
 // withNotedOrigins returns the planned tables with the origins that the plan has noted.
