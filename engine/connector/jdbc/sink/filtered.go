@@ -12,6 +12,7 @@ import (
 
 // A row that leaves a filter is deleted from the target, but the source still has it and the rows that refer to it. So its delete
 // waits for the end of the transaction while any row refers to it. If one still does then, it stays, and its table is out of sync.
+// cycles.go has the exception.
 
 // clearFor is how long a table counts as one without references when rows leave a filter. That may happen in every transaction.
 const clearFor = 5 * time.Second
@@ -103,6 +104,11 @@ func (u *unit) deleteWaiting(ctx context.Context) error {
 		u.waiting = nil
 		for _, s := range slices.Backward(steps) {
 			if err := u.writeStep(ctx, s); err != nil {
+				return err
+			}
+		}
+		if len(u.waiting) == len(steps) {
+			if err := u.deleteCycles(ctx); err != nil {
 				return err
 			}
 		}

@@ -297,5 +297,41 @@ func TestARowThatLeavesAFilterChangesNoOtherRows(t *testing.T) {
 		m.has("users", "1|0|a 2|0|b 3|0|c 6|0|new")
 		m.has("orders", "10|1|a")
 		m.has("posts", "20|2|b")
+
+		m.writer.tables[0].s.Derivation = &plugin.Derivation{Filtered: true}
+		jdbctest.Exec(t, db, "DELETE FROM bills", "DROP TABLE bills")
+		m.resync()
+		m.marked("drop the foreign key; then resync")
+		m.has("users", "1|0|a 2|0|b")
+		jdbctest.Exec(t, db, "DELETE FROM orders", "DELETE FROM posts")
+		m.resync()
+		m.marked("")
+		m.has("users", "")
+	})
+}
+
+func TestRowsThatReferOnlyToEachOtherLeaveAFilter(t *testing.T) {
+	withForeignKeys(t, func(t *testing.T, db string) {
+		for i, onDelete := range []string{"CASCADE", "SET NULL", "NO ACTION", "RESTRICT"} {
+			table := fmt.Sprint("t", i)
+			jdbctest.Exec(t, db, childOf(table, table, onDelete),
+				"INSERT INTO "+table+" VALUES (1, 1, 'a'), (2, NULL, 'b'), (3, 2, 'c'), (4, 4, 'd'), (5, 4, 'e'), (6, 5, 'f')",
+				"UPDATE "+table+" SET ref = 3 WHERE id = 2")
+			m := newMarkedMirror(t, db, table)
+			m.must(m.apply("0 -D|4|4|d!", "0 -D|5|4|e!"))
+			m.marked(table)
+			m.must(m.apply("0 -D|2|3|b!"))
+			m.marked(table)
+			m.must(m.apply("0 -D|1|1|a!", "0 -D|2|3|b!", "0 -D|3|2|c!"))
+			want, mark := "", ""
+			switch isSQLite := strings.HasPrefix(db, "jdbc:sqlite"); {
+			case isSQLite && onDelete == "RESTRICT":
+				want, mark = "2|3|b 3|2|c ", table
+			case !isSQLite && !strings.HasPrefix(db, "jdbc:postgresql") && i >= 2:
+				want, mark = "1|1|a 2|3|b 3|2|c ", table
+			}
+			m.marked(mark)
+			m.has(table, want+"4|4|d 5|4|e 6|5|f")
+		}
 	})
 }

@@ -38,7 +38,7 @@ func (w *tableWriter) staleRows(ctx context.Context, a record.TableAction) (stal
 // prune deletes the stale rows on which no outside table depends, and fails if others remain. A pass also fails if it would change
 // another table of the job, unless the job follows all deletes of the source, whose foreign keys have then done the same.
 func (r staleRows) prune(ctx context.Context) error {
-	followsSource := r.s.block.captured && (r.s.Derivation == nil || !r.s.Derivation.Filtered)
+	followsSource := r.s.block.captured && !r.s.filtersChanges()
 	if r.keys != nil && !followsSource {
 		acting := slices.DeleteFunc(slices.Clone(r.references), func(c dialect.Chain) bool { return !c.Key.ActsOnDelete() })
 		if err := dialect.CheckChains(ctx, r.w.conn, r.w.d, acting, r.rows()); err != nil {
@@ -64,6 +64,11 @@ func (r staleRows) prune(ctx context.Context) error {
 		return errReferenced
 	}
 	return r.finish(ctx)
+}
+
+// filtersChanges reports whether the job follows the changes of only some rows of the source.
+func (s *sink) filtersChanges() bool {
+	return s.block.captured && s.Derivation != nil && s.Derivation.Filtered
 }
 
 var errReferenced = retry.Permanent(errors.New("tables outside the job depend on some of them"))
@@ -99,7 +104,8 @@ func (w *writer) pruneUnreferenced(ctx context.Context, refused []action, refusa
 	forOutside := slices.ContainsFunc(tables, func(r staleRows) bool { return len(r.outside) > 0 })
 	for i, stale := range tables {
 		keep := stale.report
-		if marks := forOutside || stale.keys == nil; marks && w.task.OutOfSync != nil {
+		marks := forOutside || stale.keys == nil || stale.s.filtersChanges()
+		if marks && w.task.OutOfSync != nil {
 			keep = stale.mark
 		}
 		err := keep(ctx)
