@@ -3,6 +3,7 @@ package record
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"strings"
 	"time"
 
@@ -136,6 +137,9 @@ func (b *Batch) Kind(i int) RowKind {
 	}
 	return b.Kinds[i]
 }
+
+// Unnumbered is the ordinal of a row that the positions of its split do not count. It follows all others.
+const Unnumbered = math.MaxInt64
 
 // Ordinal returns the number of row i in its split, counted from 1.
 func (b *Batch) Ordinal(i int) int64 {

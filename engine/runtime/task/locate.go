@@ -5,6 +5,7 @@ import (
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
+	"seikan/engine/record"
 )
 
 // withRowLocator returns t for a transform: the rows that it rejects can be found in the source.
@@ -34,7 +35,8 @@ func (c *Subtask) locate(ctx context.Context, row plugin.DirtyRow) string {
 
 // errorWithLocation returns the error of a rejected row, with the place of the row.
 func errorWithLocation(ctx context.Context, row plugin.DirtyRow) error {
-	if row.Locate == nil {
+	isUnnumbered := row.At.Rows >= record.Unnumbered-1 // it is the row's ordinal, or the one before
+	if row.Locate == nil || isUnnumbered {
 		return row.Err
 	}
 	switch place := row.Locate(ctx); {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"math"
 	"slices"
 	"time"
 
@@ -154,7 +153,7 @@ func (f *follower) sendPage(ctx context.Context, out *collector, table int, p *P
 			}
 		}
 		// Positions count only the rows of the log, which come again in the same order. A ledger takes these rows wherever it is.
-		rows.Ordinals = slices.Repeat([]int64{math.MaxInt64}, rows.Rows())
+		rows.Ordinals = slices.Repeat([]int64{record.Unnumbered}, rows.Rows())
 		rows.Split = f.split.ID
 		rows.From = out.from
 		rows.To = out.from
