@@ -13,6 +13,7 @@ import (
 	driver "github.com/go-sql-driver/mysql"
 
 	"seikan/engine/connector/framework/cdc"
+	jdbcmysql "seikan/engine/connector/jdbc/mysql"
 	"seikan/engine/foundation/report"
 	"seikan/engine/record/schemadiff"
 )
@@ -118,16 +119,13 @@ func (db *database) storedMember(ctx context.Context, t *table, m doubtfulMember
 	return names[bits.OnesCount64(set&(1<<m.index-1))], nil
 }
 
-// memberQuery returns the query for a member and its number that reads no row. In MariaDB, the columns of a recursive query have
-// the types of its first part, so a number becomes the member.
+// memberQuery returns the query for a member and its number that reads no row.
 func memberQuery(t *table, m doubtfulMember, column string) string {
 	number := uint64(m.index) + 1
 	if t.formats[m.column].kind == typeSet {
 		number = 1 << m.index
 	}
-	return fmt.Sprintf("WITH RECURSIVE seikan_members (step, v) AS (SELECT 0, t.%s FROM (SELECT 1) one LEFT JOIN %s t ON FALSE "+
-		"UNION ALL SELECT 1, %d FROM seikan_members WHERE step = 0) SELECT v, v | 0 FROM seikan_members WHERE step = 1",
-		column, sqlName(t.schema.Path), number)
+	return jdbcmysql.MemberQuery(sqlName(t.schema.Path), column, number)
 }
 
 // reportDoubtful reports a column with an unknown member if the target finds its rows by it. Otherwise, a later change replaces the

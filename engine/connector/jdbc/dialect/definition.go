@@ -44,10 +44,18 @@ type TableDefinition struct {
 	After       []Object // what follows the table's rows
 	LeftOut     []string // what is never copied, such as "trigger audit"
 
+	Misspelled []Misspelling `json:",omitempty"`
+
 	// For a database of the same flavor:
 	KeyOption string // follows the columns of the primary key
 	Options   string // follow the definitions of the columns
 	Collation string // that MySQL gives to new columns; "" if it is unknown
+}
+
+// Misspelling is an ENUM or SET of MySQL in whose members the catalog may show question marks for other characters.
+type Misspelling struct {
+	Column  string
+	Certain bool // it does so, and an Enumeration has the true members
 }
 
 // ClauseKind says what a ColumnClause is, in the words of messages.

@@ -40,6 +40,9 @@ func (d server) Define(ctx context.Context, conn *sql.Conn, tables []record.Tabl
 			out.Tables[n] = d.definitionOf(statement, n, parent)
 			err = d.restoreDefaults(ctx, conn, path, statement, out.Tables[n].Clauses)
 		}
+		if err == nil {
+			err = d.findMisspelled(ctx, conn, path, statement, &out.Tables[n])
+		}
 		if isMissingTable(err) { // a migration has renamed or dropped it since it was listed
 			out.Tables[n].LeftOut = []string{"its definition, because the table no longer exists"}
 		} else if err != nil {

@@ -118,6 +118,9 @@ func (t *tableComparison) made(kind, name string) Creation {
 // compareLeftOut lists what the design leaves out and the target lacks, and triggers and the like that only the target has.
 func (t *tableComparison) compareLeftOut() {
 	for _, d := range t.leftOut {
+		if t.hasOwnSpelling(d) {
+			continue
+		}
 		names := func(about string) bool { return isAbout(d, about) || d.Cause == Lacks+about }
 		if !slices.ContainsFunc(t.present, names) && !slices.ContainsFunc(t.has.LeftOut, names) {
 			t.add(finding{Difference: d, listing: true})

@@ -102,6 +102,7 @@ func newDesign(s *Table, defined *Definitions, known dialect.Collations, layout 
 			})
 		}
 	}
+	g.addMisspelled()
 	g.addIndexes()
 	for n, k := range g.source.ForeignKeys { // first, because MySQL allows either a check or a cascading key on a column
 		g.addForeignKey(n, k)
