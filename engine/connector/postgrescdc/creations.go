@@ -19,15 +19,14 @@ import (
 // A transaction that creates a table has locked a relation that the catalog does not show yet, and the schema for it. The name of
 // the table stays hidden until the commit, so it concerns a cutover if any new name in that schema would be copied.
 
-// creationsQuery lists those transactions. The name of a new schema is null. The first temporary table of a backend also creates a
-// schema, which has the backend's number in its name, and whose OID is followed by those of a schema for TOAST and of the table.
+// creationsQuery lists those transactions. The name of a new schema is null. So is that of the schema which the first temporary table
+// of a backend creates, and nothing tells the two apart.
 const creationsQuery = `WITH locks AS (SELECT * FROM pg_locks WHERE database = (SELECT oid FROM pg_database WHERE datname = current_database())),
-  created AS (SELECT virtualtransaction, array_agg(relation::int8) AS oids FROM locks
-    WHERE locktype = 'relation' AND mode = 'AccessExclusiveLock' AND NOT EXISTS (SELECT FROM pg_class WHERE oid = relation) GROUP BY 1)
+  created AS (SELECT DISTINCT virtualtransaction FROM locks
+    WHERE locktype = 'relation' AND mode = 'AccessExclusiveLock' AND NOT EXISTS (SELECT FROM pg_class WHERE oid = relation))
 SELECT coalesce(json_agg(json_build_object('process', pid, 'schema', nspname)), '[]')::text
 FROM created JOIN locks USING (virtualtransaction) LEFT JOIN pg_namespace n ON n.oid = objid
-WHERE classid = 'pg_namespace'::regclass AND NOT coalesce(nspname ~ '^pg_',
-  objid::int8 + 2 = ANY (oids) AND objid::int8 + 1 <> ALL (oids) AND to_regnamespace('pg_temp_' || split_part(virtualtransaction, '/', 1)) IS NULL)`
+WHERE classid = 'pg_namespace'::regclass AND NOT coalesce(nspname ~ '^pg_', false)`
 
 // creation is a row of creationsQuery.
 type creation struct {
