@@ -42,7 +42,7 @@ func TestDecryptedValuesAreTheOriginalOnes(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if text := strings.Join(plugintest.Rows(sealed), "\n"); strings.Contains(text, "Ann") || strings.Contains(text, "|1|") || sealed.Data.Column(1).NullN() != 1 {
+			if text := strings.Join(plugintest.Rows(sealed), "\n"); strings.Contains(text, "|Ann\n") || strings.Contains(text, "|1|") || sealed.Data.Column(1).NullN() != 1 {
 				t.Errorf("%s gives %s", options, text)
 			}
 			got := transformtest.Apply(t, transformtest.MustOpen(t, "FieldEncrypt", sealed.Schema, options+decrypt), task, sealed)

@@ -309,7 +309,7 @@ func TestReusedIDsOfSQLiteArriveOrAreReported(t *testing.T) {
 		keyed.expect(t, db, "1 2 3 4 5", "")
 		appended.expect(t, db, "1 2 3 4 5", "")
 		jdbctest.Exec(t, db, strings.Split(c.change, ";")...)
-		keyed.expect(t, db, "3", c.warning)
+		keyed.expect(t, db, c.upserted, "")
 		appended.expect(t, db, c.appended, c.warning)
 		keyed.expect(t, db, "", "")
 		appended.expect(t, db, "", "")
@@ -330,7 +330,7 @@ func TestAColumnThatAnEarlierReleaseHasNotFilledIsReported(t *testing.T) {
 			job.empty = []string{"note"}
 		}
 		jdbctest.Exec(t, db, "ALTER TABLE t ADD COLUMN "+c.column, "INSERT INTO t VALUES (3, 'new')")
-		keyed.expect(t, db, c.upserted, "")
+		keyed.expect(t, db, "3", c.warning)
 		appended.expect(t, db, "3", c.warning)
 		keyed.expect(t, db, "", "")
 	}

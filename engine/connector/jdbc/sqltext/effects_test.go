@@ -97,7 +97,9 @@ func TestAMergeDeletesTheRowsThatEarlierActionsLeave(t *testing.T) {
 
 func TestWhatATriggerDoesToAColumn(t *testing.T) {
 	type effect struct{ sets, replaces bool }
-	keeps, sets, replaces := effect{}, effect{sets: true}, effect{true, true}
+	keeps := effect{}
+	sets := effect{sets: true}
+	replaces := effect{sets: true, replaces: true}
 	for body, want := range map[string]effect{
 		`BEGIN NEW.v := now(); RETURN NEW; END`:                            replaces,
 		`BEGIN IF NEW.a THEN NEW.a = 1; END IF; NEW.v = 'x'; END`:          replaces,
