@@ -66,6 +66,8 @@ public final class Imitation implements Driver {
         String mode = url.startsWith("jdbc:oracle:") ? "Oracle" : "MSSQLServer";
         s.h2 = new org.h2.Driver().connect("jdbc:h2:" + FILE + ";DATABASE_TO_UPPER=FALSE;MODE=" + mode, new Properties());
         s.h2.createStatement().execute("CREATE SCHEMA IF NOT EXISTS dbo; SET SCHEMA dbo");
+        s.h2.createStatement().execute("CREATE SCHEMA IF NOT EXISTS sys; CREATE TABLE IF NOT EXISTS sys.triggers (parent_id INT); "
+            + "CREATE ALIAS IF NOT EXISTS OBJECT_NAME FOR 'java.lang.Integer.toString(int)'");
         return (Connection) wrap(Connection.class, s.h2, (name, args, real) -> {
             switch (name) {
                 case "createStatement": return s.statement(Statement.class, real.call(), null);
