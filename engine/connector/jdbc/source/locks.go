@@ -35,7 +35,7 @@ func (c *Connection) LogLockWaits(ctx context.Context, log *slog.Logger) (stop f
 	var watching sync.WaitGroup
 	watching.Go(func() {
 		for pause := lockPatience; clock.Sleep(ctx, pause) == nil; pause = min(2*pause, time.Minute) {
-			_ = c.Do(ctx, warn) // the job goes on waiting either way
+			_ = c.Do(ctx, warn) // a failed query only omits the warning
 		}
 	})
 	return func() {
