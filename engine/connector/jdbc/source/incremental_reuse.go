@@ -101,7 +101,8 @@ func (a *advance) checkReuse(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	mayHaveRestarted := changes.kept == 0 && len(changes.changed) > 1 && !changes.lostOldest
+	isReplaced := len(changes.changed) > 1 || (sequence.reuses && before.Rows.len() > 1) // new IDs may reach only the oldest row
+	mayHaveRestarted := changes.kept == 0 && isReplaced && !changes.lostOldest
 	switch {
 	case mayHaveRestarted && sequence.exists:
 		return a.reportReuse(ctx, before.Top, report.Difference{

@@ -316,6 +316,20 @@ func TestReusedIDsOfSQLiteArriveOrAreReported(t *testing.T) {
 	}
 }
 
+func TestARefilledTableOfSQLiteOverwritesNoDeliveredRows(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ rows, delivered, change, upserted, warning string }{
+		{"(1), (2), (3)", "1 2 3", "DELETE FROM t; INSERT INTO t (n) VALUES (9)", "", "the values have restarted"},
+		{"(1)", "1", "UPDATE t SET n = 9", "1", ""},
+	} {
+		db := jdbctest.SQLiteFile(t, "CREATE TABLE t (v INTEGER PRIMARY KEY, n INT)", "INSERT INTO t (n) VALUES "+c.rows)
+		keyed := &earlier{overwrites: true}
+		keyed.expect(t, db, c.delivered, "")
+		jdbctest.Exec(t, db, strings.Split(c.change, ";")...)
+		keyed.expect(t, db, c.upserted, c.warning)
+	}
+}
+
 func TestAColumnThatAnEarlierReleaseHasNotFilledIsReported(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ column, warning string }{
