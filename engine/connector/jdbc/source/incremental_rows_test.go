@@ -293,6 +293,18 @@ func TestManyRecentRowsLetNoFutureRowHideAnother(t *testing.T) {
 	}
 }
 
+func TestALateRowWithinTheOverlapIsNoGap(t *testing.T) {
+	t.Parallel()
+	const options = "table_path = t, incremental_column = v, incremental_overlap = 60"
+	db := jdbctest.SQLiteFile(t, "CREATE TABLE t (id INTEGER PRIMARY KEY, v TIMESTAMP)", "INSERT INTO t VALUES (1, datetime('now', '-1 hour'))")
+	job := &earlier{}
+	job.expectWith(t, db, options, "1", "")
+	jdbctest.Exec(t, db, "INSERT INTO t SELECT 2, datetime(v, '-30 seconds') FROM t WHERE id = 1")
+	job.expectWith(t, db, options, "1 2", "")
+	jdbctest.Exec(t, db, "INSERT INTO t SELECT 3, datetime(v, '-1 hour') FROM t WHERE id = 1")
+	job.expectWith(t, db, options, "1 2", "in the future of their zone")
+}
+
 func TestReusedIDsOfSQLiteArriveOrAreReported(t *testing.T) {
 	t.Parallel()
 	const rows = "INSERT INTO t (n) VALUES (1), (2), (3), (4), (5)"

@@ -74,7 +74,15 @@ func (a *advance) checkZones(ctx context.Context) error {
 	if before.Rows == nil || len(limits) != len(before.Rows) {
 		return nil
 	}
-	now, err := a.countZones(ctx, limits, a.stored.Value)
+	end := a.stored.Value
+	if !a.upserts && a.table.overlap != 0 { // the run reads the rows of the overlap
+		start, err := a.start()
+		if err != nil {
+			return err
+		}
+		end = start.From
+	}
+	now, err := a.countZones(ctx, limits, end)
 	if err != nil {
 		return err
 	}
