@@ -20,6 +20,8 @@ sink { Jdbc { %[1]s, generate_sink_sql = true, table = "${table_name}_copy", sch
 	}
 	run(0, "select id + 1 as id, due, price from dual where id > 0")
 	d.expect("SELECT id, count(due) + count(price) FROM b_copy GROUP BY id ORDER BY id", "2 0, 3 2")
+	run(0, "select id, year(due) as y from dual where id > 1")
+	d.expect("SELECT id, y FROM b_copy", "2 2024")
 	for _, query := range []string{
 		"select id from dual where price > 0",
 		"select id, year(due) as y from dual where id > 0",

@@ -70,7 +70,7 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 		return in.With(t.schema, nil), nil
 	}
 	if t.sentinels {
-		ordinary, err := withoutSentinels(ctx, task, in, t.operands())
+		ordinary, err := withoutSentinels(ctx, task, in, t.operandsOfAllRows())
 		if err != nil {
 			return nil, err
 		}
@@ -136,6 +136,9 @@ func (t *transform) filter(ctx context.Context, in *record.Batch, rows *badRows)
 		return nil, advice.Errorf("transform Sql, WHERE: %w", err)
 	}
 	rows.keep = keep
+	if err := t.rejectKeptSentinels(ctx, rows); err != nil {
+		return nil, err
+	}
 	return record.Pick(in, t.filtered, t.kept, keep)
 }
 

@@ -11,7 +11,7 @@ import (
 	"seikan/engine/transform/expr"
 )
 
-// operands returns the input columns that WHERE and the expressions of the select list compute with.
+// operands returns the input columns that the expressions of the select list compute with.
 func (t *transform) operands() (columns []int) {
 	for _, o := range t.outputs {
 		if o.column < 0 {
@@ -24,7 +24,32 @@ func (t *transform) operands() (columns []int) {
 	for i, c := range columns {
 		columns[i] = t.kept[c]
 	}
-	return append(columns, t.where.Columns()...)
+	return columns
+}
+
+// operandsOfAllRows returns the input columns that are computed with in each row. The select list sees only the rows that pass WHERE.
+func (t *transform) operandsOfAllRows() []int {
+	if t.where == nil {
+		return t.operands()
+	}
+	return t.where.Columns()
+}
+
+// rejectKeptSentinels rejects the rows that pass WHERE and have a record.Sentinel in the operands, and removes them from rows.keep.
+func (t *transform) rejectKeptSentinels(ctx context.Context, rows *badRows) error {
+	if !t.sentinels {
+		return nil
+	}
+	for _, r := range sentinelRows(rows.in, t.operands()) {
+		if !rows.keep[r.Row] {
+			continue
+		}
+		rows.keep[r.Row] = false
+		if err := rows.dirty(ctx, r.Row, r.Err); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // operandsOf returns the columns that an expression computes with.
@@ -35,10 +60,8 @@ func operandsOf(p *expr.Program) []int {
 	return p.Columns()
 }
 
-// withoutSentinels rejects the rows with a record.Sentinel in some columns, which an expression would take for an ordinary value.
-// The caller releases the result.
-func withoutSentinels(ctx context.Context, task plugin.Task, in *record.Batch, columns []int) (*record.Batch, error) {
-	rows := &badRows{task: task, in: in}
+// sentinelRows returns an error for each record.Sentinel in some columns, which an expression would take for an ordinary value.
+func sentinelRows(in *record.Batch, columns []int) (found []expr.RowError) {
 	for _, c := range slices.Compact(slices.Sorted(slices.Values(columns))) {
 		column := in.Schema.Columns[c]
 		if kind := column.Type.Kind; kind != record.Decimal && kind != record.Array && !kind.Temporal() {
@@ -49,10 +72,16 @@ func withoutSentinels(ctx context.Context, task plugin.Task, in *record.Batch, c
 			if fit.HasSentinel(values, row) {
 				err := advice.Errorf("column %q: an expression cannot use infinity, NaN or a zero date; "+
 					"replace such values in the source's query", advice.Column(column.Name))
-				rows.found = append(rows.found, expr.RowError{Row: row, Err: err})
+				found = append(found, expr.RowError{Row: row, Err: err})
 			}
 		}
 	}
+	return found
+}
+
+// withoutSentinels rejects the sentinelRows. The caller releases the result.
+func withoutSentinels(ctx context.Context, task plugin.Task, in *record.Batch, columns []int) (*record.Batch, error) {
+	rows := &badRows{task: task, in: in, found: sentinelRows(in, columns)}
 	if rows.found == nil {
 		in.Retain()
 		return in, nil
