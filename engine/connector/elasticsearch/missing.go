@@ -108,10 +108,13 @@ func withoutStored(fields record.Absent, stored []byte) (rest record.Absent) {
 		return fields
 	}
 	values := map[string][]byte{}
-	_, _ = textvalue.JSONMembers(stored, 0, func(name, value []byte) error { // the response was decoded
+	_, err := textvalue.JSONMembers(stored, 0, func(name, value []byte) error {
 		values[string(name)] = value
 		return nil
 	})
+	if err != nil { // the server stores more than the scanner accepts, and any field may follow
+		return nil
+	}
 	for name, within := range fields {
 		value := values[name]
 		if within == nil && (value == nil || value[0] == 'n') {
