@@ -59,13 +59,16 @@ type sender struct {
 	*client
 	job   plugin.Job
 	plain map[string]bool // the names that cannot roll over
-	since time.Time       // when plain was emptied
+	fresh map[string]bool // the older indexes whose documents are all visible
+	since time.Time       // when plain and fresh were emptied
+
+	predates *bool // see keepsOlder
 }
 
 // opener returns bulk.Sink.Open.
 func (c *client) opener(job plugin.Job) func(context.Context, plugin.Task) (bulk.Sender, error) {
 	return func(context.Context, plugin.Task) (bulk.Sender, error) {
-		return &sender{client: c, job: job, plain: map[string]bool{}}, nil
+		return &sender{client: c, job: job, plain: map[string]bool{}, fresh: map[string]bool{}}, nil
 	}
 }
 
@@ -74,6 +77,7 @@ func (*sender) Close() error { return nil }
 func (s *sender) Send(ctx context.Context, changes []bulk.Change) error {
 	if time.Since(s.since) > askAliasEvery {
 		clear(s.plain)
+		clear(s.fresh)
 		s.since = time.Now()
 	}
 	byName := map[string]map[string]*bulk.Change{}
@@ -136,10 +140,34 @@ func (s *sender) olderIndexes(ctx context.Context, name string) (older []string,
 		rolls = rolls || d.Aliases[name]["is_write_index"] != nil
 		if d.Aliases[name] != nil && d.name != writeIndex(name, indexes).name {
 			older = append(older, d.name)
+		} else {
+			delete(s.fresh, d.name)
 		}
 	}
 	s.plain[name] = older == nil && !rolls
 	return older, nil
+}
+
+// refreshOlder refreshes the indexes that may have got changes. The search goes on after a failure, which is mostly a missing privilege.
+func (s *sender) refreshOlder(ctx context.Context, older []string) {
+	for _, index := range older {
+		if !s.fresh[index] {
+			err := s.refreshAll(ctx, index)
+			s.fresh[index] = err == nil || retry.IsPermanent(err)
+		}
+	}
+}
+
+// keepsOlder reports whether the job leaves the older indexes as they are, because an upgrade must not make it delete more.
+func (s *sender) keepsOlder(ctx context.Context) (bool, error) {
+	if s.predates == nil {
+		predates, err := s.job.Predates(ctx, release.KeptColumns)
+		if err != nil {
+			return false, err
+		}
+		s.predates = &predates
+	}
+	return *s.predates, nil
 }
 
 // sendToOlder applies changes to the documents in the older indexes of an alias. It adds to done those that the write index must not get.
@@ -148,9 +176,7 @@ func (s *sender) sendToOlder(ctx context.Context, alias string, byID map[string]
 	if older == nil {
 		return err
 	}
-	for _, index := range older {
-		s.refresh(ctx, index)
-	}
+	s.refreshOlder(ctx, older)
 	found, err := s.locate(ctx, alias, slices.Collect(maps.Keys(byID)))
 	if retry.IsPermanent(err) { // a writer may lack the privilege
 		for _, c := range byID {
@@ -163,7 +189,7 @@ func (s *sender) sendToOlder(ctx context.Context, alias string, byID map[string]
 	if err != nil {
 		return fmt.Errorf("search the older indexes of the alias: %w", err)
 	}
-	keepsOlder, err := s.job.Predates(ctx, release.KeptColumns) // an upgrade must not make a job delete more
+	keepsOlder, err := s.keepsOlder(ctx)
 	if err != nil {
 		return err
 	}
@@ -178,6 +204,7 @@ func (s *sender) sendToOlder(ctx context.Context, alias string, byID map[string]
 			}
 			changes = append(changes, c)
 			places[c] = h
+			delete(s.fresh, index)
 		}
 		delete(found, index)
 		err := s.sendAs(ctx, changes, func(c *bulk.Change) []byte { return readdressed(c.Data, alias, places[c]) })
