@@ -109,10 +109,10 @@ func (s *sink) documentsOf(ctx context.Context, task plugin.Task, b *record.Batc
 		for i, c := range kept.Schema.Columns {
 			d.exact = append(d.exact, l.members[i].exactTest(c.Type))
 		}
-		if d.omitted, err = s.omittedFields(ctx, task, b, d); err != nil {
+		byIndex[string(name)] = d // before indexOf reuses the bytes of name
+		if d.omitted, err = s.omittedFields(ctx, task, b, d, indexOf); err != nil {
 			return nil, err
 		}
-		byIndex[string(name)] = d
 	}
 	return byIndex, nil
 }

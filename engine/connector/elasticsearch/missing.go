@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
+	"strings"
 
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -32,12 +33,16 @@ func (w wholeDecoder) Decode(ctx context.Context, messages []plugin.Message) (pl
 	return decoded, err
 }
 
-// omittedFields returns the nulls to leave out of each row of a batch, or nil if there are none. A merge cannot remove a field, so it
-// keeps the nulls that overwrite a stored value.
-func (s *sink) omittedFields(ctx context.Context, task plugin.Task, b *record.Batch, d *documents) ([]record.Absent, error) {
+// omittedFields returns the nulls to leave out of each row of a batch that goes to the index of d, or nil if there are none. A merge
+// cannot remove a field, so it keeps the nulls that overwrite a stored value.
+func (s *sink) omittedFields(ctx context.Context, task plugin.Task, b *record.Batch, d *documents,
+	indexOf func(row int) ([]byte, error)) ([]record.Absent, error) {
 	var omitted []record.Absent
 	for row, note := range b.Notes {
 		if note.Missing == nil {
+			continue
+		}
+		if name, err := indexOf(row); err != nil || strings.ToLower(string(name)) != d.index { // the encoder rejects a row without a name
 			continue
 		}
 		if omitted == nil {
