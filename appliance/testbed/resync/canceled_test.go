@@ -17,9 +17,7 @@ import (
 // cancelAndRestore cancels the job, changes the source, and restores the job, which then has no checkpoint.
 func (j *job) cancelAndRestore(changes string) {
 	j.t.Helper()
-	id := j.id()
-	j.seikan("jobs", "stop", id)
-	<-j.process.Ended
+	id := j.stop()
 	j.source.run(changes)
 	j.start("--restore", id)
 }
@@ -33,6 +31,15 @@ func (j *job) reportsGap(want bool) {
 			return fmt.Sprintf("want a gap: %v, got %v\n%s", want, err, out)
 		}
 		return ""
+	})
+}
+
+// awaitIdleSlot waits until the slot has passed the ledgers, which only changes of the job's tables advance.
+func (j *job) awaitIdleSlot() {
+	j.t.Helper()
+	idle := j.source.run("CREATE TABLE unfollowed (n int); SELECT pg_current_wal_lsn()")
+	j.await("the slot has passed the ledgers", func() string {
+		return j.source.run("SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE database = current_database() AND confirmed_flush_lsn < '" + idle + "'")
 	})
 }
 
@@ -129,8 +136,7 @@ func TestANewRunThatStartsAtTheEndOfTheLogReportsTheGap(t *testing.T) {
 		j.state("users", "following")
 		j.source.run("INSERT INTO users VALUES (1, 'a')")
 		j.equal("SELECT * FROM users")
-		j.seikan("jobs", "stop", "resync")
-		<-j.process.Ended
+		j.stop()
 		if strings.Contains(j.log(), "input_skipped") {
 			j.t.Errorf("the first run reports a gap:\n%s", j.log())
 		}
@@ -162,8 +168,7 @@ func TestFailedStartsDoNotHideAGap(t *testing.T) {
 	j.state("users", "following")
 	j.source.run("INSERT INTO users VALUES (1, 'a')")
 	j.equal("SELECT * FROM users")
-	j.seikan("jobs", "stop", "resync")
-	<-j.process.Ended
+	j.stop()
 
 	j.source.run("INSERT INTO users VALUES (2, 'b')")
 	statetest.FailStarts(t, statetest.Open(t, filepath.Join(j.dir, "local.db")), state.Submit{Name: "resync", Mode: "STREAMING"})
@@ -182,10 +187,7 @@ func TestAJobThatStartsAtItsSlotMissesNothingAfterACancel(t *testing.T) {
 	j.state("users", "following")
 	j.source.run("INSERT INTO users VALUES (1, 'a')")
 	j.equal("SELECT * FROM users")
-	idle := j.source.run("CREATE TABLE unfollowed (n int); SELECT pg_current_wal_lsn()")
-	j.await("the slot has passed the ledger", func() string {
-		return j.source.run("SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE database = current_database() AND confirmed_flush_lsn < '" + idle + "'")
-	})
+	j.awaitIdleSlot()
 
 	j.cancelAndRestore("INSERT INTO users VALUES (2, 'b')")
 	j.source.run("INSERT INTO users VALUES (3, 'c')")
@@ -219,10 +221,7 @@ func TestAnIdleJobWithAKeylessTableContinuesAtItsSlotAfterACancel(t *testing.T) 
 	j.state("visits", "following")
 	j.source.run("INSERT INTO visits VALUES (1); ALTER TABLE visits ADD m int; INSERT INTO visits VALUES (2)")
 	j.equal("SELECT * FROM visits ORDER BY n")
-	idle := j.source.run("CREATE TABLE unfollowed (n int); SELECT pg_current_wal_lsn()")
-	j.await("the slot has passed the ledger", func() string {
-		return j.source.run("SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE database = current_database() AND confirmed_flush_lsn < '" + idle + "'")
-	})
+	j.awaitIdleSlot()
 
 	j.env = "checkpoint.interval = 600000" // the ledger is ahead of the slot at the next cancel
 	j.cancelAndRestore("INSERT INTO visits VALUES (3)")
@@ -250,10 +249,7 @@ func TestLedgersOnBothSidesOfTheSlotGetEachRowOnceAfterACancel(t *testing.T) {
 	j.state(busyTable, "following")
 	j.source.run(insert(quietTable, 1) + insert(busyTable, 2))
 	j.equal(rows(busyTable))
-	idle := j.source.run("CREATE TABLE unfollowed (n int); SELECT pg_current_wal_lsn()")
-	j.await("the slot has passed the ledgers", func() string {
-		return j.source.run("SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE database = current_database() AND confirmed_flush_lsn < '" + idle + "'")
-	})
+	j.awaitIdleSlot()
 
 	j.env = "checkpoint.interval = 600000" // only the busy ledger passes the slot
 	j.restart()

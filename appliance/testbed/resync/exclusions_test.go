@@ -17,8 +17,7 @@ const (
 func TestANewRunExcludesARenamedColumn(t *testing.T) {
 	eachWay(t, "mysql", func(j *job) {
 		resubmit := func(changes string) {
-			j.seikan("jobs", "stop", "resync")
-			<-j.process.Ended
+			j.stop()
 			j.source.run(changes)
 			j.target.run("DROP TABLE accounts")
 			j.start()
@@ -43,8 +42,7 @@ func TestANewRunExcludesARenamedColumn(t *testing.T) {
 		resubmit("DELETE FROM accounts WHERE id > 1")
 		j.has(accountsInTarget, "1 30 7")
 
-		j.seikan("jobs", "stop", "resync")
-		<-j.process.Ended
+		j.stop()
 		j.target.run("ALTER TABLE accounts ADD word text")
 		j.seikan("verify", j.file(), "--wait", "0s")
 		j.target.run("DELETE FROM accounts")

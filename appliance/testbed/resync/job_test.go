@@ -162,6 +162,15 @@ func (j *job) start(args ...string) {
 
 func (j *job) kill() { j.process.Kill() }
 
+// stop ends the job with seikan jobs stop, and returns its ID.
+func (j *job) stop(flags ...string) string {
+	j.t.Helper()
+	id := j.id()
+	j.seikan(append([]string{"jobs", "stop", id}, flags...)...)
+	<-j.process.Ended
+	return id
+}
+
 // restart kills the job, and restores it with its file as it is now.
 func (j *job) restart() {
 	j.t.Helper()
