@@ -69,6 +69,35 @@ func TestAResyncThatRejectsRowsKeepsTheirOldVersions(t *testing.T) {
 	j.state("t", "following")
 }
 
+func TestAResyncThatIsRestoredToRejectRowsKeepsTheirOldVersions(t *testing.T) {
+	t.Parallel()
+	const fails = "mirror = true, multi_table.failure_policy = FAIL_FAST, job.retry.times = 0"
+	const rejects = fails + ", dirty.max-count = 100"
+	j := newJob(t, "postgres", "postgres")
+	j.source.run("CREATE TABLE t (id int PRIMARY KEY, n text); INSERT INTO t VALUES (1, '1'), (2, 'x')")
+	j.target.run("CREATE TABLE t (id int PRIMARY KEY, n int)")
+	j.tables = "t"
+	j.env = rejects
+	j.transforms = `Sql { query = "SELECT id, CAST(n AS INT) AS n FROM t" }`
+	j.start()
+	j.has("SELECT * FROM t", "1 1")
+	j.state("t", "following")
+	id := j.stop("--savepoint")
+
+	j.env = fails
+	j.start("--restore", id)
+	j.source.run("INSERT INTO t VALUES (3, '3')")
+	j.has("SELECT id FROM t ORDER BY id", "1, 3")
+	j.target.run("INSERT INTO t VALUES (2, 2)")
+	j.seikan("jobs", "resync", id, "t", "--yes")
+	<-j.process.Ended
+
+	j.env = rejects
+	j.start("--restore", id)
+	j.state("t", "out of sync")
+	j.has("SELECT * FROM t ORDER BY id", "1 1, 2 2, 3 3")
+}
+
 func TestAMirrorNoticesAChildThatACascadeHasMissed(t *testing.T) {
 	seeds.Variation(t)
 	t.Parallel()

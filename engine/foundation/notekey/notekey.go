@@ -174,8 +174,8 @@ func RecordedStream(pipeline int, action string) Key {
 // LostTarget is the number of the newest checkpoint at the time when the target of a sink was found without that record.
 func LostTarget(pipeline int, action string) Key { return key("lost target %d %s", pipeline, action) }
 
-// GuardedPass is "guarded" if the newest pass of a table of the source began with rows in a target, and "rejected" once it has
-// rejected a row.
+// GuardedPass is "empty" if the newest pass of a table of the source is known to have begun with empty targets. Otherwise, it is
+// "rejected" once a row has been rejected since that pass began.
 func GuardedPass(pipeline int, table string) Key { return key("guarded pass %d %s", pipeline, table) }
 
 // ExcludedColumns is a JSON array with the names and kinds of the columns of each captured table from which the job excludes some.

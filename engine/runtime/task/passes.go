@@ -17,9 +17,9 @@ import (
 // The key of such a row may not be known, so the pass then deletes nothing. A note tells the subtask that ends the pass, also after
 // a restart.
 
-// The values of notekey.GuardedPass.
+// The values of notekey.GuardedPass. A pass without one is guarded, because a restore may allow rejected rows that its start did not.
 const (
-	passGuarded  = "guarded"
+	passEmpty    = "empty"
 	passRejected = "rejected"
 )
 
@@ -42,7 +42,7 @@ func (r *passRejections) note(ctx context.Context, row plugin.DirtyRow, passed i
 		}
 		key := notekey.GuardedPass(cfg.Task.Pipeline, table)
 		state, err := cfg.Task.Notes.Get(ctx, key)
-		if state == passGuarded {
+		if err == nil && state == "" {
 			err = cfg.Task.Notes.Set(ctx, key, passRejected)
 		}
 		if err != nil {
@@ -87,8 +87,8 @@ func (c *Subtask) guardPass(ctx context.Context, action record.TableAction) (rec
 		return record.AbandonPass, c.reportUnpruned(ctx, action.Table)
 	}
 	next := ""
-	if c.cfg.Env.Dirty.AllowsAny() && c.mayHaveRows(ctx, action.Table) {
-		next = passGuarded
+	if c.cfg.Env.Dirty.AllowsAny() && !c.mayHaveRows(ctx, action.Table) {
+		next = passEmpty
 	}
 	if next == state {
 		return record.BeginPass, nil
