@@ -243,6 +243,23 @@ func TestP16ASubmittedJobRecovers(t *testing.T) {
 	})
 }
 
+func TestP16ASubmitWithVariablesDoesNotRunAnOutdatedFile(t *testing.T) {
+	d := newSecondDay(t, "")
+	d.startNode()
+	submit := []string{"job", "submit", "j.conf", "--wait", "-i", "tag=y"}
+	d.execute("in.db", "UPDATE a SET total = -1 WHERE id = 290")
+	d.write(briskly, "x")
+	d.output(1, submit...)
+	d.execute("in.db", "UPDATE a SET total = 1 WHERE id = 290")
+
+	d.write("", "x")
+	d.says(1, "Resume it first", submit...)
+
+	d.write(briskly, "x")
+	d.says(0, "resuming job", submit...)
+	d.expect("out.db", countsOfA, "300 300")
+}
+
 func TestP16ASubmitThatDoesNotWaitNamesTheRunToResume(t *testing.T) {
 	d := newSecondDay(t, "")
 	node := d.startNode()

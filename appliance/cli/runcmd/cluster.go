@@ -71,13 +71,13 @@ func (r ClusterRun) completion(ctx context.Context, c *api.Client) (_ ClusterRun
 	if err != nil || r.Restore == "" {
 		return r, false
 	}
-	if len(r.Variables) > 0 { // a resumed run keeps its own, which only its stored file has
-		r.file = nil
-		return r, true
-	}
 	run, err := connect.FindJob(ctx, connect.ClusterJobs{Client: c}, r.Restore)
 	if err != nil {
 		return r, false
+	}
+	if len(r.Variables) > 0 { // a resumed run must keep its own, and another value looks like an edit of the file
+		changes, err := changesSince(run, r.file)
+		return r, err == nil && len(changes) == 0
 	}
 	fits, err := submit.Fits(run, r.file)
 	return r, err == nil && fits

@@ -12,6 +12,7 @@ import (
 	"seikan/appliance/cli/exit"
 	"seikan/appliance/cli/jobview"
 	"seikan/appliance/cli/terminal"
+	"seikan/db/state"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/savedjob"
@@ -31,7 +32,7 @@ func reviewRestore(ctx context.Context, b connect.JobStore, req Request, file *j
 	}
 	var changes []string
 	if file != nil {
-		if changes, err = jobview.DiffJobs(savedjob.WithoutTemplates(h.Job.Text), string(conf.JSON(submit.Redact(file.Plain())))); err != nil {
+		if changes, err = changesSince(h.Job, file); err != nil {
 			return nil, err
 		}
 	}
@@ -57,6 +58,11 @@ func reviewRestore(ctx context.Context, b connect.JobStore, req Request, file *j
 	}
 	notes := append([]string{"every source and sink is the same plugin in the same position"}, r.Notes...)
 	return append(lines, fmt.Sprintf("its %s fits: %s", r.From, strings.Join(notes, "; "))), nil
+}
+
+// changesSince returns the lines in which a file differs from that of a run, apart from its secrets.
+func changesSince(run state.Job, file *job.File) ([]string, error) {
+	return jobview.DiffJobs(savedjob.WithoutTemplates(run.Text), string(conf.JSON(submit.Redact(file.Plain()))))
 }
 
 // ChooseRestored sets the run to restore. A job that is given by name keeps that name, even if its file has another one.
