@@ -2,7 +2,6 @@ package postgrescdc
 
 import (
 	"context"
-	"crypto/rand"
 	"database/sql"
 	"encoding/json"
 	"regexp"
@@ -69,9 +68,7 @@ func (s selection) takesNewTables(database, schema string, known []string) bool 
 	prefix := database + "."
 	if schema != "" {
 		prefix += schema + "."
-		anyName := prefix + rand.Text()
-		isExcluded, _ := regexp.MatchString("^(?:"+s.excluded+")$", anyName) // the plan has compiled it
-		if isExcluded || (len(s.schemas) > 0 && !slices.Contains(s.schemas, schema)) {
+		if s.excludesAll(prefix) || (len(s.schemas) > 0 && !slices.Contains(s.schemas, schema)) {
 			return false
 		}
 	}
@@ -89,6 +86,15 @@ func (s selection) takesNewTables(database, schema string, known []string) bool 
 	}
 	search := nameSearch{program: program, prefix: prefix, accepts: isNew}
 	return search.finds(uint32(program.Start), "")
+}
+
+// unlikeNames share no length and no class of characters, so that only a wildcard matches them all.
+var unlikeNames = []string{"a", "ZZ", "000", "____", "表 $", strings.Repeat("-", maxNameBytes)}
+
+// excludesAll reports whether table-exclude-pattern matches any name after a prefix.
+func (s selection) excludesAll(prefix string) bool {
+	excluded, err := regexp.Compile("^(?:" + s.excluded + ")$")
+	return err == nil && !slices.ContainsFunc(unlikeNames, func(name string) bool { return !excluded.MatchString(prefix + name) })
 }
 
 // nameSearch looks for a name that a regular expression matches. It assumes one if it has not ended after searchSteps.
