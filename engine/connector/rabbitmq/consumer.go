@@ -5,6 +5,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -16,18 +18,27 @@ import (
 //
 // The client buffers whatever the broker sends, so only a prefetch limit bounds memory. But the broker counts a message against that
 // limit until it is acknowledged, which would allow one prefetch window per checkpoint. The limit is per subscription, so the consumer
-// subscribes again after each window.
+// subscribes again when a window is full.
 type consumer struct {
 	channel               *amqp.Channel
 	queue                 string
 	maxMessages, maxBytes int // of a window
+	quorum                bool
+	acks                  *acknowledgments
 
 	current       subscription
 	subscriptions int
-	window, taken int             // of current
+	window        int             // of current
+	held          []uint64        // the tags that were taken from current, and may be unacknowledged
 	largest       int             // recent size of a body
 	leftovers     []amqp.Delivery // of canceled subscriptions, by tag
 	last          uint64          // the tag that next has returned
+}
+
+// acknowledgments is the progress of a channel's acknowledgments. They are sent with the lock held.
+type acknowledgments struct {
+	sync.Mutex
+	newest atomic.Uint64 // covers all earlier tags
 }
 
 type subscription struct {
@@ -61,16 +72,34 @@ func (c *consumer) grow() {
 	c.largest = c.largest / 2
 }
 
+// renewIfFull opens the next window if the broker can send nothing more in the current one.
+//
+// Each acknowledgment makes room in a window. A quorum queue requeues the deliveries that are in flight when a subscription is
+// canceled, out of order and counted toward its delivery limit. So no acknowledgment is sent between the check and the cancellation.
+func (c *consumer) renewIfFull() error {
+	if len(c.held) < c.window {
+		return nil
+	}
+	c.acks.Lock()
+	defer c.acks.Unlock()
+	acknowledged, _ := slices.BinarySearch(c.held, c.acks.newest.Load()+1)
+	if acknowledged > 0 {
+		c.held = c.held[acknowledged:]
+		return nil
+	}
+	return c.renew()
+}
+
 // renew opens the next window. It subscribes before it cancels, because an auto-delete queue
 // must never be without a consumer.
 func (c *consumer) renew() (err error) {
 	old := c.current
 	c.grow()
-	c.taken = 0
+	c.held = nil
 	if c.current, err = c.subscribe(c.window); err != nil || old.name == "" {
 		return err
 	}
-	if err := c.cancel(old); err != nil {
+	if err := c.cancel(old); err != nil || c.quorum {
 		return err
 	}
 	// After its single active consumer has changed, a classic queue delivers nothing until another event, such as a subscription.
@@ -85,10 +114,8 @@ var errCanceled = advice.Errorf("the broker has canceled the consumer; the queue
 
 // next returns the next message, or false at the timeout.
 func (c *consumer) next(ctx context.Context, timeout <-chan time.Time) (d amqp.Delivery, ok bool, err error) {
-	if c.taken == c.window {
-		if err := c.renew(); err != nil {
-			return d, false, err
-		}
+	if err := c.renewIfFull(); err != nil {
+		return d, false, err
 	}
 	if len(c.leftovers) > 0 && c.leftovers[0].DeliveryTag == c.last+1 {
 		d, c.leftovers = c.leftovers[0], c.leftovers[1:]
@@ -99,10 +126,10 @@ func (c *consumer) next(ctx context.Context, timeout <-chan time.Time) (d amqp.D
 		case <-timeout:
 			return d, false, nil
 		case d, ok = <-c.current.deliveries:
-			c.taken++
 			if !ok {
 				return d, false, errCanceled
 			}
+			c.held = append(c.held, d.DeliveryTag)
 		}
 	}
 	return d, true, c.take(&d)

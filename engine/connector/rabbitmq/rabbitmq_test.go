@@ -101,6 +101,7 @@ func TestRabbitMQ(t *testing.T) {
 			"streams keep the order": order, "unroutable messages fail": routing, "invalid messages stay": invalidMessages, "options apply": options,
 			"queues that lose messages are reported": lossyQueues, "discards are differences": differences,
 			"properties are copied": copiedProperties, "a queue is not copied onto itself": loops, "batch jobs prefetch": backlogs,
+			"streams requeue nothing": smallWindows,
 		} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
@@ -227,12 +228,41 @@ func order(q queue) {
 		q.pika("fill(1500, " + kind + ")")
 		job := q.Start("run", q.Job(streaming+", job.retry.times = 0, read_limit.rows_per_second = 500", q.block(contract.SimpleSchema+", prefetch_count = 40"), target.block("")))
 		target.awaitReady(1500)
-		if got := target.pika("dump()"); got+"\n" != contract.Numbered(1, 1500) {
-			q.t.Errorf("%s: got %s", kind, got)
+		if err := inOrder(target.pika("dump()"), 1500); err != nil {
+			q.t.Errorf("%s: %v", kind, err)
 		}
 		q.pika("c.queue_delete(q)")
 		q.Fails("queue was deleted|no queue", job.Wait())
 	}
+}
+
+// smallWindows makes acknowledgments coincide with the ends of subscriptions. A quorum queue requeues the deliveries that are in
+// flight at such an end, in any order, and this one drops them.
+func smallWindows(q queue) {
+	const messages = 1000
+	target := q
+	target.name += "-copy"
+	target.pika("fill(0)")
+	q.pika(fmt.Sprintf(`fill(%d, arguments={"x-queue-type": "quorum", "x-delivery-limit": 0})`, messages))
+	q.Start("run", q.Job("job.mode = STREAMING, checkpoint.interval = 10, checkpoint.timeout = 120000, job.retry.times = 0",
+		q.block(contract.SimpleSchema+", prefetch_count = 3"), target.block("")))
+	target.awaitReady(messages)
+	q.Must(inOrder(target.pika("dump()"), messages))
+}
+
+// inOrder names the first of the messages from 1 to n that is out of place.
+func inOrder(dump string, n int) error {
+	got := strings.Fields(dump)
+	want := strings.Fields(contract.Numbered(1, n))
+	if len(got) != n {
+		return fmt.Errorf("got %d messages, want %d", len(got), n)
+	}
+	for i := range want {
+		if got[i] != want[i] {
+			return fmt.Errorf("from position %d on, the messages are %s", i+1, got[i:min(i+5, n)])
+		}
+	}
+	return nil
 }
 
 func routing(q queue) {

@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"maps"
 	"math"
-	"sync/atomic"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -38,7 +37,7 @@ type reader struct {
 	session  *session
 	received uint64 // the newest delivery tag
 	held     uint64 // by drain: the messages that the broker has delivered, including those that were not emitted
-	acked    atomic.Uint64
+	acks     acknowledgments
 	seen     map[string]uint64 // delivery tags by correlation ID
 	pruned   uint64            // seen has no tags up to this one
 }
@@ -88,10 +87,11 @@ func (r *reader) follow(ctx context.Context, out *scan.Output, restored bool) er
 	if created && restored {
 		r.report(queueLost(report.ReadIncomplete, s.queue))
 	}
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case r.session.typeOf(s.queue) == streamQueue: // each subscription would start at its end
+	}
+	kind := r.session.typeOf(s.queue)
+	if kind == streamQueue { // each subscription would start at its end
 		return retry.Permanent(advice.Errorf("it is a stream, which is not supported; use a classic or quorum queue"))
 	}
 	if autoDelete, _ := r.session.autoDelete(s.queue, s.flags.durable); autoDelete || s.flags.autoDelete || s.flags.exclusive {
@@ -100,7 +100,8 @@ func (r *reader) follow(ctx context.Context, out *scan.Output, restored bool) er
 			Cause:   "an auto-delete or exclusive queue loses its messages when the job stops or restarts",
 			Remedy:  "read a durable queue without auto-delete"})
 	}
-	c := &consumer{channel: r.session.channel, queue: s.queue, maxMessages: s.prefetch, maxBytes: plugin.ReadAhead}
+	c := &consumer{channel: r.session.channel, queue: s.queue, maxMessages: s.prefetch, maxBytes: plugin.ReadAhead,
+		quorum: kind == quorumQueue, acks: &r.acks}
 	limit := uint64(math.MaxUint64)
 	if s.oneMessage {
 		limit = 1
@@ -202,7 +203,7 @@ func (r *reader) report(d report.Difference) {
 }
 
 func (r *reader) repeats(d amqp.Delivery) bool {
-	if acked := r.acked.Load(); acked > r.pruned {
+	if acked := r.acks.newest.Load(); acked > r.pruned {
 		maps.DeleteFunc(r.seen, func(_ string, tag uint64) bool { return tag <= acked })
 		r.pruned = acked
 	}
@@ -215,16 +216,18 @@ func (r *reader) repeats(d amqp.Delivery) bool {
 
 // CheckpointComplete implements plugin.CheckpointListener. It ignores restored tokens, whose tags now stand for other messages.
 func (r *reader) CheckpointComplete(_ context.Context, _ int64, splits []plugin.Split) error {
+	r.acks.Lock()
+	defer r.acks.Unlock()
 	for _, split := range splits {
 		rest, own := bytes.CutPrefix(split.At.Token, []byte(r.id))
 		if !own || r.browsing {
 			continue
 		}
-		if tag := binary.BigEndian.Uint64(rest); tag > r.acked.Load() {
+		if tag := binary.BigEndian.Uint64(rest); tag > r.acks.newest.Load() {
 			if err := r.session.channel.Ack(tag, true); err != nil {
 				return advice.Errorf("acknowledge the messages of queue %s: %w", advice.Plain(r.source.queue), r.session.explain(err))
 			}
-			r.acked.Store(tag)
+			r.acks.newest.Store(tag)
 		}
 	}
 	return nil
