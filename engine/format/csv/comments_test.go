@@ -70,3 +70,14 @@ func TestAFileThatBeginsWithCommentsHasThemBelowItsHeaderToo(t *testing.T) {
 		}
 	}
 }
+
+func TestACommentWithTheFieldsOfARowIsReportedDespiteAnInvalidValue(t *testing.T) {
+	t.Parallel()
+	task := plugintest.Task(t, 1)
+	schema := &record.Schema{Columns: []record.Column{{Name: "name", Type: record.Of(record.String)}, {Name: "id", Type: record.Of(record.Int)}}}
+	f := formattest.File("f.csv", []byte("# Sales\nname,id\nother,2\n# 1 seller,one\n# End\n"))
+	err := formattest.Read(t.Context(), task, formattest.Reading(t, Format{}, "", schema), f, whole, record.Position{}, func(*record.Batch) {})
+	if found := task.Differences.List(); err != nil || len(found) != 1 || found[0].Count != 1 {
+		t.Errorf("got %+v, %v; want one skipped line", found, err)
+	}
+}

@@ -2,6 +2,7 @@ package delimited
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"slices"
 
@@ -16,7 +17,7 @@ import (
 // Only in a file that begins with comments are all such lines skipped.
 type comments struct {
 	read, rejected int64
-	skipped        int64 // those that would have been valid rows
+	skipped        int64 // those with the fields of a row
 }
 
 // errComment marks a line that is skipped as a comment.
@@ -32,8 +33,27 @@ func isComment(line []byte) bool {
 	return len(line) > 0 && line[0] == '#' && infer.IsComment([]string{string(line)})
 }
 
-// skip marks the comments of a grid whose rows have been converted, and returns all rows that are left out.
-func (c *comments) skip(g *Grid, data []byte) []int {
+// skipsComments reports whether the comments below the header of a file are skipped.
+func (s *Source) skipsComments(ctx context.Context, l *Layout) (bool, error) {
+	if !l.HasComments || !l.isCSV() {
+		return false, nil
+	}
+	if s.ReadsComments == nil {
+		return true, nil
+	}
+	if known := s.readsComments.Load(); known != nil {
+		return !*known, nil
+	}
+	reads, err := s.ReadsComments(ctx)
+	if err != nil {
+		return false, err
+	}
+	s.readsComments.Store(&reads)
+	return !reads, nil
+}
+
+// skip marks the comments of a grid before its rows are converted.
+func (c *comments) skip(g *Grid, data []byte) {
 	for row, span := range g.Spans[:g.Rows] {
 		line := data[span.From : span.From+span.N]
 		if !isComment(line) || bytes.ContainsAny(line, "\r\n") { // a quote in a comment may have joined rows to it
@@ -45,7 +65,6 @@ func (c *comments) skip(g *Grid, data []byte) []int {
 		delete(g.failed, row)
 		g.Fail(row, "", errComment)
 	}
-	return g.rejected()
 }
 
 // count looks at the lines of a grid whose rows have been converted.

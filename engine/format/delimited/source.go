@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"slices"
+	"sync/atomic"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
@@ -38,6 +39,10 @@ type Source struct {
 	Fields  *Fields        // finds the cells in the files; nil for formats that name the cells in each row
 	// Look changes the layout of a file after a look at its start. It may be nil.
 	Look func(ctx context.Context, h Head, l *Layout) error
+	// ReadsComments reports whether lines that begin with # are rows even in a file that begins with comments. It may be nil.
+	ReadsComments func(context.Context) (bool, error)
+
+	readsComments atomic.Pointer[bool] // the answer of ReadsComments
 
 	guessed      bool // Null is not set in the job
 	keepsStrings bool // Null does not apply to columns of type string
@@ -305,12 +310,15 @@ func (r *reader) convert(ctx context.Context, data []byte) error {
 		r.findHeaders(data)
 		r.grid.rejectValues(r.layout.Unnamed)
 	}
+	skipsComments, err := r.source.skipsComments(ctx, r.layout)
+	if err != nil {
+		return err
+	}
+	if skipsComments {
+		r.comments.skip(r.grid, data)
+	}
 	rejected := r.add(data)
-	switch {
-	case !r.layout.isCSV():
-	case r.layout.HasComments:
-		rejected = r.comments.skip(r.grid, data)
-	default:
+	if !skipsComments && r.layout.isCSV() {
 		r.comments.count(r.grid, data)
 	}
 	for _, row := range rejected {

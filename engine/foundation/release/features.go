@@ -19,6 +19,8 @@ const (
 	ShortFloats Feature = "0.6.0"
 	// FileDigests stores the digests of delivered files, and judges changes by them. An older node would take these files for changed.
 	FileDigests Feature = "0.6.0"
+	// SkippedComments skips the comments below the header of a CSV file. A job that has read such lines as rows must keep them.
+	SkippedComments Feature = "0.6.0"
 	// KeptColumns merges or refuses an upsert that would erase the columns which its rows lack. An older node would erase them.
 	KeptColumns Feature = "0.6.0"
 	// Origins passes on the differences that a strict job tolerates. An older node would fail the job for them.

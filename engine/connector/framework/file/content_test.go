@@ -20,6 +20,7 @@ import (
 	"seikan/engine/connector/framework/file/filetest"
 	"seikan/engine/connector/localfile"
 	"seikan/engine/foundation/notekey"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -364,4 +365,14 @@ func TestAFileThatIsCutOffWhileItIsReadFailsTheRun(t *testing.T) {
 	i.send(longRows(0, 5000))
 	_, err := i.readChanging(longRows(0, 10))
 	wrong(t, err, "shrank while it was read")
+}
+
+func TestAJobOfAnEarlierReleaseKeepsRowsThatLookLikeComments(t *testing.T) {
+	t.Parallel()
+	for isOld, want := range map[bool]string{true: "# 1 seller|1 other|2", false: "other|2"} {
+		i := newInbox(t, "file_format_type = csv, schema { fields { name = string, id = int } }")
+		i.job.RanWithout = func(context.Context, release.Feature) (bool, error) { return isOld, nil }
+		i.send("# Sales\nname,id\n# 1 seller,1\nother,2\n")
+		i.expect(want)
+	}
 }

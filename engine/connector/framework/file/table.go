@@ -172,6 +172,9 @@ func (t *table) columns(ctx context.Context, run plugin.Job, opts *option.Values
 			r.KeepInstants()
 		}
 	}
+	if r, ok := t.reading.(*delimited.Source); ok {
+		r.ReadsComments = func(ctx context.Context) (bool, error) { return run.Predates(ctx, release.SkippedComments) }
+	}
 	files, done, err := t.inputs(ctx)
 	if err != nil {
 		return err
