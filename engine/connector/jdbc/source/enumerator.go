@@ -27,8 +27,8 @@ type enumerator struct {
 	offered   bool      // offerSnapshot has decided
 	exporting *sql.Conn // holds the snapshot of prefer_snapshot; may be nil
 
-	windows map[*table]*window // of incremental tables
-	views   []string           // see viewsForFingerprints
+	windows map[*table]*window  // of incremental tables
+	views   map[string][]string // see viewsForFingerprints
 
 	small    map[*table]int64 // estimated rows, see findSmall
 	examined int              // findSmall has seen the tables before this one

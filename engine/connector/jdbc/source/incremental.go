@@ -121,7 +121,7 @@ func (e *enumerator) newWindow(t *table, known func(string) (string, bool)) *win
 	w.columns = []record.Column{t.schema.Columns[t.column.index]}
 	isVolatile := func(string) bool { return false }
 	if w.isKeyless() {
-		isVolatile = volatileColumns(append([]string{t.from}, e.views...), s.dialect.Traits().Flavor)
+		isVolatile = volatileColumns(append([]string{t.from}, e.views[name]...), s.dialect.Traits().Flavor)
 	}
 	for _, c := range t.without(e.task.Pushdown[name].Omitted).schema.Columns {
 		isKey := slices.ContainsFunc(t.key, func(k orderColumn) bool { return k.name == c.Name })

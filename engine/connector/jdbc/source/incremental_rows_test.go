@@ -361,3 +361,14 @@ func TestAColumnThatAnEarlierReleaseHasNotFilledIsReported(t *testing.T) {
 		keyed.expect(t, db, "", "")
 	}
 }
+
+func TestAVolatileColumnOfOneViewCountsInOtherTables(t *testing.T) {
+	t.Parallel()
+	db := jdbctest.SQLiteFile(t, "CREATE TABLE a (note INT, v INT)", "INSERT INTO a VALUES (2, 1)",
+		"CREATE TABLE empty (v INT)", "CREATE VIEW b AS SELECT random() AS note, v FROM empty")
+	const options = "table_list = [{ table_path = a, incremental_column = v }, { table_path = b, incremental_column = v }]"
+	job := &earlier{}
+	job.expectWith(t, db, options, "2", "")
+	jdbctest.Exec(t, db, "INSERT INTO a (rowid, note, v) VALUES (0, 1, 1)")
+	job.expectWith(t, db, options, "1", "")
+}

@@ -1,12 +1,15 @@
 package source
 
 import (
+	"cmp"
 	"context"
+	"database/sql"
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
 
@@ -18,15 +21,27 @@ var volatileCall = lazyregexp.New(`(?i)\b(current[_ ](date|time|timestamp)|local
 	`|\b(rand|random(blob)?|newid|sys_guid|nextval|(gen_random_|generate)?uuid(_generate_|_short)?(v\d)?)\s*\(` +
 	`|\b(unix_timestamp|unixepoch|julianday|date|datetime)\s*\(\s*\)|\bstrftime\s*\(\s*'[^']*'\s*\)|'now'`)
 
-// viewsForFingerprints returns the queries of the source's views, if a run tells the rows of a table apart by all their columns.
-func (s *Source) viewsForFingerprints(ctx context.Context, task plugin.Task) ([]string, error) {
-	isKeyless := func(t *table) bool {
-		return t.onlyNew && !t.hasStableKey() && !task.Overwrites && !task.Targets().Upserts(t.schema.Table())
-	}
-	if task.History == nil || !s.settles || !slices.ContainsFunc(s.tables, isKeyless) {
+// viewsForFingerprints returns the queries of the views behind each table whose rows a run tells apart by all their columns.
+func (s *Source) viewsForFingerprints(ctx context.Context, task plugin.Task) (map[string][]string, error) {
+	if task.History == nil || !s.settles || task.Overwrites || s.dialect.Abilities().Native == nil {
 		return nil, nil
 	}
-	return s.ViewQueries(ctx)
+	views := map[string][]string{}
+	for _, t := range s.tables {
+		name := t.schema.Table()
+		isKeyless := t.onlyNew && !t.hasStableKey() && !task.Targets().Upserts(name)
+		if !isKeyless || s.isStored(t) {
+			continue
+		}
+		err := s.WithConnection(ctx, func(conn *sql.Conn) (err error) {
+			views[name], err = s.queriesBehind(ctx, conn, []string{cmp.Or(t.command, t.from)})
+			return err
+		})
+		if err != nil && !retry.IsPermanent(err) { // the user may not ask
+			return nil, err
+		}
+	}
+	return views, nil
 }
 
 // volatileColumns returns a function that reports whether some queries compute a column from the clock or by chance. It goes by names.

@@ -41,13 +41,7 @@ func (s *Source) ViewQueries(ctx context.Context) (queries []string, err error) 
 			}
 			return err
 		}
-		definitions, err := definitionsBehind(ctx, conn, s.dialect, from)
-		for _, d := range definitions {
-			if d.isOpaque(s.dialect.Traits().Flavor) {
-				d.text = ""
-			}
-			queries = append(queries, sqltext.WithoutComments(d.text, s.dialect.Traits().Flavor))
-		}
+		queries, err = s.queriesBehind(ctx, conn, from)
 		return err
 	})
 	if retry.IsPermanent(err) { // the user may not ask
@@ -56,10 +50,26 @@ func (s *Source) ViewQueries(ctx context.Context) (queries []string, err error) 
 	return queries, err
 }
 
+// queriesBehind returns the SQL of the views and routines that some queries use, and "" for each that is opaque.
+func (s *Source) queriesBehind(ctx context.Context, conn *sql.Conn, from []string) (queries []string, _ error) {
+	flavor := s.dialect.Traits().Flavor
+	definitions, err := definitionsBehind(ctx, conn, s.dialect, from)
+	for _, d := range definitions {
+		if d.isOpaque(flavor) {
+			d.text = ""
+		}
+		queries = append(queries, sqltext.WithoutComments(d.text, flavor))
+	}
+	return queries, err
+}
+
+// isStored reports whether a table is known to be no view or query.
+func (s *Source) isStored(t *table) bool { return t.matched || s.begin != nil }
+
 // unstoredQueries returns the SQL of the tables that may be more than a stored table.
 func (s *Source) unstoredQueries() (queries []string) {
 	for _, t := range s.tables {
-		if isStored := t.matched || s.begin != nil; !isStored {
+		if !s.isStored(t) {
 			queries = append(queries, cmp.Or(t.command, t.from))
 		}
 	}
