@@ -237,18 +237,34 @@ func isDelete(c *bulk.Change) bool { return bytes.HasPrefix(c.Data, []byte(`{"de
 func (s *sender) locate(ctx context.Context, alias string, ids []string) (map[string][]hit, error) {
 	found := map[string][]hit{}
 	for some := range slices.Chunk(ids, searchedIDs) {
-		search := object{"size": len(some), "_source": false, "query": object{"ids": object{"values": some}}}
-		err := s.scroll(ctx, retry.Policy{Attempts: 1}, alias, "1m", search, func(hits []hit) error {
-			for _, h := range hits {
-				found[h.Index] = append(found[h.Index], h)
-			}
-			return nil
-		})
+		hits, err := s.searchIDs(ctx, alias, some)
 		if err != nil {
 			return nil, err
 		}
+		for _, h := range hits {
+			found[h.Index] = append(found[h.Index], h)
+		}
 	}
 	return found, nil
+}
+
+// searchIDs returns the documents with some IDs. It scrolls only if they exceed a page, because a scroll takes a context on each shard
+// of the alias, and a node has 500.
+func (s *sender) searchIDs(ctx context.Context, alias string, ids []string) (hits []hit, err error) {
+	search := object{"size": len(ids), "_source": false, "track_total_hits": true, "query": object{"ids": object{"values": ids}}}
+	var page searchResult
+	if err := s.call(ctx, "POST", indexPath(alias)+"/_search?allow_partial_search_results=false", search, &page); err != nil {
+		return nil, err
+	}
+	isComplete := !page.TimedOut && page.Shards.Successful >= page.Shards.Total
+	if isComplete && page.Hits.Total != nil && page.Hits.Total.Value == len(page.Hits.Hits) {
+		return page.Hits.Hits, nil
+	}
+	err = s.scroll(ctx, retry.Policy{Attempts: 1}, alias, "1m", search, func(more []hit) error {
+		hits = append(hits, more...)
+		return nil
+	})
+	return hits, err
 }
 
 // readdressed returns the actions of a change to an alias as actions for a stored document. The lines of actions and documents alternate.

@@ -41,6 +41,8 @@ func TestAnOlderIndexIsRefreshedAgainOnlyAfterAChange(t *testing.T) {
 		switch {
 		case path == "/logs/_alias":
 			return `{"logs-1":{"aliases":{"logs":{}}},"logs-2":{"aliases":{"logs":{"is_write_index":true}}}}`
+		case path == "/_search/scroll":
+			t.Error("a search with one page has opened a scroll")
 		case path == "/logs-1/_refresh":
 			refreshes.Add(1)
 		case path == "/logs/_search" && strings.Contains(body, `"old"`):
