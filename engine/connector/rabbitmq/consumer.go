@@ -41,6 +41,20 @@ type acknowledgments struct {
 	newest atomic.Uint64 // covers all earlier tags
 }
 
+// send acknowledges the messages up to a tag.
+func (a *acknowledgments) send(channel *amqp.Channel, tag uint64) error {
+	a.Lock()
+	defer a.Unlock()
+	if tag <= a.newest.Load() {
+		return nil
+	}
+	if err := channel.Ack(tag, true); err != nil {
+		return err
+	}
+	a.newest.Store(tag)
+	return nil
+}
+
 type subscription struct {
 	name       string
 	deliveries <-chan amqp.Delivery

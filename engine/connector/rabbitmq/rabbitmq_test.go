@@ -4,19 +4,26 @@ package rabbitmq_test
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"math/rand/v2"
 	"path"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
 
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
+	"seikan/engine/connector/rabbitmq"
 )
 
 func TestMain(m *testing.M) { contract.Main(m) }
@@ -101,7 +108,7 @@ func TestRabbitMQ(t *testing.T) {
 			"streams keep the order": order, "unroutable messages fail": routing, "invalid messages stay": invalidMessages, "options apply": options,
 			"queues that lose messages are reported": lossyQueues, "discards are differences": differences,
 			"properties are copied": copiedProperties, "a queue is not copied onto itself": loops, "batch jobs prefetch": backlogs,
-			"streams requeue nothing": smallWindows,
+			"streams requeue nothing": frequentAcknowledgments,
 		} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
@@ -236,18 +243,40 @@ func order(q queue) {
 	}
 }
 
-// smallWindows makes acknowledgments coincide with the ends of subscriptions. A quorum queue requeues the deliveries that are in
-// flight at such an end, in any order, and this one drops them.
-func smallWindows(q queue) {
-	const messages = 1000
-	target := q
-	target.name += "-copy"
-	target.pika("fill(0)")
-	q.pika(fmt.Sprintf(`fill(%d, arguments={"x-queue-type": "quorum", "x-delivery-limit": 0})`, messages))
-	q.Start("run", q.Job("job.mode = STREAMING, checkpoint.interval = 10, checkpoint.timeout = 120000, job.retry.times = 0",
-		q.block(contract.SimpleSchema+", prefetch_count = 3"), target.block("")))
-	target.awaitReady(messages)
-	q.Must(inOrder(target.pika("dump()"), messages))
+// frequentAcknowledgments makes acknowledgments coincide with the ends of subscriptions, at which a quorum queue requeues the
+// deliveries in flight.
+func frequentAcknowledgments(q queue) {
+	const messages = 3000
+	q.pika(fmt.Sprintf("fill(%d, %s)", messages, quorum))
+	conn, err := amqp.Dial(q.env["RABBITMQ_URL"])
+	q.Must(err)
+	defer conn.Close()
+	channel, err := conn.Channel()
+	q.Must(err)
+	consumer := rabbitmq.NewQuorumConsumer(channel, q.name, 40)
+
+	ctx, cancel := context.WithTimeout(q.t.Context(), wait.Timeout)
+	var acknowledger sync.WaitGroup
+	defer acknowledger.Wait()
+	defer cancel()
+	var newest atomic.Uint64
+	acknowledger.Go(func() {
+		for ctx.Err() == nil {
+			if err := consumer.Acknowledge(newest.Load()); err != nil {
+				q.t.Error(err)
+				return
+			}
+			time.Sleep(15 * time.Millisecond)
+		}
+	})
+	for i, want := range strings.Fields(contract.Numbered(1, messages)) {
+		d, err := consumer.Next(ctx)
+		q.Must(err)
+		if d.Redelivered || string(d.Body) != want {
+			q.t.Fatalf("message %d is %s; redelivered: %t", i+1, d.Body, d.Redelivered)
+		}
+		newest.Store(d.DeliveryTag)
+	}
 }
 
 // inOrder names the first of the messages from 1 to n that is out of place.

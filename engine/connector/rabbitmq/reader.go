@@ -216,18 +216,13 @@ func (r *reader) repeats(d amqp.Delivery) bool {
 
 // CheckpointComplete implements plugin.CheckpointListener. It ignores restored tokens, whose tags now stand for other messages.
 func (r *reader) CheckpointComplete(_ context.Context, _ int64, splits []plugin.Split) error {
-	r.acks.Lock()
-	defer r.acks.Unlock()
 	for _, split := range splits {
 		rest, own := bytes.CutPrefix(split.At.Token, []byte(r.id))
 		if !own || r.browsing {
 			continue
 		}
-		if tag := binary.BigEndian.Uint64(rest); tag > r.acks.newest.Load() {
-			if err := r.session.channel.Ack(tag, true); err != nil {
-				return advice.Errorf("acknowledge the messages of queue %s: %w", advice.Plain(r.source.queue), r.session.explain(err))
-			}
-			r.acks.newest.Store(tag)
+		if err := r.acks.send(r.session.channel, binary.BigEndian.Uint64(rest)); err != nil {
+			return advice.Errorf("acknowledge the messages of queue %s: %w", advice.Plain(r.source.queue), r.session.explain(err))
 		}
 	}
 	return nil
