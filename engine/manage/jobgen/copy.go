@@ -305,6 +305,7 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 // inferTarget describes the target for the inference of types. described is stored, or else what its files have.
 func (c Copy) inferTarget(stored, described plugin.TargetInfo, printed bool) infer.Target {
 	target := infer.Target{Evolves: c.Evolve || c.To.sets("evolve_schema"), Holds: stored.Holds}
+	target.Adjusts = c.To.sets(plugin.RoundingOption.Key) || c.To.sets(plugin.OutOfRangeOption.Key)
 	if c.From.declaresTypes() {
 		target.Types = c.Types.ByName()
 	}

@@ -31,6 +31,8 @@ type Target struct {
 	Omitted []string
 	// Evolves indicates that these columns are widened if they cannot hold the values.
 	Evolves bool
+	// Adjusts indicates that the sink decides on the numbers that these columns cannot hold, and may round or clamp them.
+	Adjusts bool
 	// Untyped indicates that nothing tells in which types earlier copies have written the columns. Values that releases up to 0.5.0
 	// read in another type, such as Jun 12 1998, then keep that type, so that a target never gets two spellings.
 	Untyped bool

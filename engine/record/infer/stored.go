@@ -130,6 +130,7 @@ func (d *declarer) holding(v *value, own, stored record.Type) record.Type {
 	needed := v.narrowest(own)
 	wider := record.Wider(stored, needed)
 	exceedsNumbers := v.isNumeric() && v.numbers[v.notation()].exceeds(wider)
+	differsOnlyInDigits := (stored.Kind.Integer() && wider.Kind.Integer()) || (stored.Kind == record.Decimal && wider.Kind == record.Decimal)
 	switch {
 	case d.Evolves && own.Nanos() && d.Holds != nil && !d.Holds(own), d.Evolves && exceedsNumbers:
 		return stringType
@@ -140,6 +141,8 @@ func (d *declarer) holding(v *value, own, stored record.Type) record.Type {
 	case stored.Kind == record.Boolean && needed.Precision == 1: // 0 and 1 fit
 	case d.Evolves:
 		stored = d.withinNumberDigits(wider, needed)
+	case d.Adjusts && differsOnlyInDigits && !exceedsNumbers:
+		stored = wider
 	case wider.Kind == record.String && !stored.Kind.Numeric():
 		d.Misfit = Unparsable
 	case wider.Kind == record.String, exceedsNumbers:
