@@ -30,7 +30,7 @@ type Page struct {
 	kind     kind
 }
 
-// kind is a part of the manual. Search results are listed in this order.
+// kind is a part of the manual.
 type kind int
 
 const (

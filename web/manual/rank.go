@@ -88,7 +88,7 @@ func (c candidate) scoreFor(terms []term) float64 {
 	score += inPassage * near * near
 	score += asPhrase * adjacency(terms, c.title+"\n"+c.text)
 	score += wholeTitle * coverage(terms, c.title) * min(1, titled/float64(max(c.title.words(), 1)))
-	return score * kindFactor[c.page.kind] * coverage(terms, c.title, c.context, c.text) // having all terms outweighs a better place of a few
+	return score * kindFactor[c.page.kind] * math.Sqrt(coverage(terms, c.title, c.context, c.text)) // a missing term costs more than its share
 }
 
 // coverage returns how much of a question the texts have, from 0 to 1.

@@ -1,7 +1,6 @@
 package manual
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -26,8 +25,7 @@ type Match struct {
 	terms   []term
 }
 
-// Search returns the sections that best match the words of a question, or their synonyms. A clear winner comes first. The rest of the
-// ShortList has the guides first, then the connectors' pages, the reference and the changelog. Further sections follow by their score.
+// Search returns the sections that best match the words of a question, or their synonyms. The best comes first.
 func Search(question string, limit int) []Match {
 	terms := termsOf(question)
 	found := rank(terms)
@@ -44,12 +42,7 @@ func Search(question string, limit int) []Match {
 	if len(out) == 0 {
 		return nil
 	}
-	list := out[:min(len(out), ShortList)]
-	if hasWinner(found, terms) {
-		out[0].Wins = true
-		list = list[1:]
-	}
-	slices.SortStableFunc(list, func(a, b Match) int { return cmp.Compare(a.Page.kind, b.Page.kind) })
+	out[0].Wins = hasWinner(found, terms)
 	return out
 }
 

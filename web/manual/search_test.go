@@ -12,10 +12,10 @@ func TestKeywordsLeadToAUsefulSection(t *testing.T) {
 	for question, useful := range map[string]string{ // the beginnings of addresses
 		"decimal comma":             "load-files#decimal",
 		"firewall ports":            "install#ports",
-		"postgres cdc privileges":   "connectors-postgres-cdc#setup",
+		"postgres cdc privileges":   "connectors-postgres-cdc#privileges",
 		"schedule time zone":        "schedules#time-zone",
 		"backup cluster":            "upgrade#back",
-		"upgrade without downtime":  "upgrade#upgrade upgrade#during",
+		"upgrade without downtime":  "upgrade#rolling-upgrade",
 		"avro schema registry":      "connectors-kafka#avro",
 		"minio":                     "connectors-remote-files#minio",
 		"rename column":             "columns#rename",
@@ -41,8 +41,18 @@ func TestKeywordsLeadToAUsefulSection(t *testing.T) {
 		"only new rows":          "incremental#copy-only-new-rows",
 		"postgres cdc setup":     "connectors-postgres-cdc#setup",
 		"copy all tables":        "copy-database#copy-a-database",
+
+		"schedule nightly job":     "schedules#run-a-job-every-night",
+		"run seatunnel job file":   "switch#run-a-seatunnel-job-file",
+		"migrate from seatunnel":   "switch#coming-from-seatunnel",
+		"read only user role":      "access#roles",
+		"speed up slow copy":       "troubleshooting#a-job-is-slow jobs#throttle",
+		"node dies failover":       "cluster#when-a-node-crashes",
+		"export parquet to s3":     "connectors-remote-files#export-to-s3",
+		"auto create target table": "job-files#create-the-target-table",
+		"binlog purged":            "troubleshooting#the-binlog",
 	} {
-		found := Search(question, 1)
+		found := Search(question, ShortList)
 		if len(found) == 0 {
 			t.Errorf("%q finds nothing", question)
 			continue
@@ -59,22 +69,12 @@ func TestAUsefulSectionIsInTheShortList(t *testing.T) {
 	for question, useful := range map[string]string{
 		"check seatunnel compatibility":    "switch#check-the-job-files",
 		"upgrade version":                  "upgrade#upgrade",
-		"truncate target table":            "job-files#save-modes",
+		"truncate target table":            "job-files#truncate-the-target-table-before-a-load",
 		"rolling upgrade rollback":         "upgrade#upgrade",
 		"seatunnel unsupported connectors": "reference#not-supported",
 	} {
 		if list := addressesOf(Search(question, ShortList)); !slices.Contains(list, useful) {
 			t.Errorf("%q lists %v, want %s", question, list, useful)
-		}
-	}
-}
-
-func TestAListHasTheGuidesFirst(t *testing.T) {
-	t.Parallel()
-	for _, question := range []string{"timeout", "kerberos", "compression", "batch size"} {
-		list := slices.DeleteFunc(Search(question, ShortList), func(m Match) bool { return m.Wins })
-		if len(list) < 2 || !slices.IsSortedFunc(list, func(a, b Match) int { return int(a.Page.kind - b.Page.kind) }) {
-			t.Errorf("%q lists %v", question, addressesOf(list))
 		}
 	}
 }

@@ -64,7 +64,7 @@ func termsOf(question string) []term {
 		for last := first; last < len(terms); last++ {
 			phrase += terms[last].stems
 			for i := first; i <= last; i++ {
-				terms[i].addSynonyms(synonyms()[phrase])
+				terms[i].addSynonyms(synonyms()[phrase], terms)
 			}
 		}
 	}
@@ -112,9 +112,11 @@ func newTerm(word string) term {
 	return term{word: word, stems: s, forms: []form{{s, 1}}}
 }
 
-func (t *term) addSynonyms(expressions []stems) {
+// addSynonyms leaves out the words of the question, so that one word of a heading does not answer for two terms.
+func (t *term) addSynonyms(expressions []stems, question []term) {
 	for _, s := range expressions {
-		if !slices.ContainsFunc(t.forms, func(f form) bool { return f.stems == s }) {
+		isAsked := slices.ContainsFunc(question, func(other term) bool { return other.stems == s })
+		if !isAsked && !slices.ContainsFunc(t.forms, func(f form) bool { return f.stems == s }) {
 			t.forms = append(t.forms, form{s, asSynonym})
 		}
 	}
