@@ -150,6 +150,11 @@ func fileSource(format string) trial {
 			jobs = append(jobs, strings.NewReplacer("RECORD", "name", columnsOfFiles, "name_text = string, order_id = int").Replace(job))
 		}
 	}
+	if format == "excel" { // for csv_use_header_line, which matters if the header has other names than the schema
+		for _, job := range jobs[:2] {
+			jobs = append(jobs, strings.Replace(job, columnsOfFiles, "a = string, b = string, c = string, d = string, e = string, f = string", 1))
+		}
+	}
 	t := trial{
 		variant: format,
 		zipped:  true,
