@@ -85,7 +85,7 @@ func newScanner(in io.ReadCloser, f plugin.File, r *reading, schema *record.Sche
 		own: schema.Index(local(r.tag) + textSuffix), parents: map[string]bool{}, opened: map[string]bool{}}
 	for _, c := range schema.Columns {
 		s.types = append(s.types, c.Type)
-		s.appends = append(s.appends, textvalue.Appender(c.Type, r.values.Field(c.Name)))
+		s.appends = append(s.appends, appender(c.Type, r.values.Field(c.Name)))
 		for i := range c.Name {
 			if c.Name[i] == '_' {
 				s.parents[c.Name[:i]] = true
