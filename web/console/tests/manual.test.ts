@@ -31,7 +31,8 @@ variation('every page of the manual opens, and every link in it leads somewhere'
     await expect.poll(() => page.title()).toBe(`${title} · Seikan`)
     for (const id of await page.locator('article [id]').evaluateAll(all => all.map(e => e.id))) known.add(`/console/manual/${name}#${id}`)
     known.add(`/console/manual/${name}`)
-    for (const to of await page.locator('main a').evaluateAll(all => all.map(a => (a as HTMLAnchorElement).href))) links.set(to.replace(new URL(api).origin, ''), name)
+    for (const to of await page.locator('main a').evaluateAll(all => all.map(a => (a as HTMLAnchorElement).href)))
+      links.set(to.replace(new URL(api).origin, ''), name)
   }
   const dead = [...links].filter(([to]) => !known.has(to) && !to.startsWith('https://') && to !== '/api/v1/openapi.json')
   expect(dead, 'links that lead nowhere, and the pages that have them').toEqual([])
