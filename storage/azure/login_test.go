@@ -17,6 +17,7 @@ import (
 
 	"seikan/appliance/testbed/blobs"
 	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/ports"
 	"seikan/appliance/testbed/seeds"
 	"seikan/engine/foundation/cloud"
 	"seikan/storage/storagetest"
@@ -75,7 +76,7 @@ func TestAzuriteAcceptsBearerTokens(t *testing.T) {
 }
 
 func TestErrorsNameIdentityAndRemedyButNoSecret(t *testing.T) {
-	dead := "http://" + storagetest.DeadAddress(t)
+	dead := "http://" + ports.Closed(t)
 	blobs.Isolate(t, dead)
 	tokens, a := blobs.NewTokens(t), blobs.SharedAzure(t)
 	tokens.ReadOnly.Store(true)

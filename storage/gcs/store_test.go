@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"seikan/appliance/testbed/blobs"
+	"seikan/appliance/testbed/ports"
 	"seikan/appliance/testbed/seeds"
 	"seikan/engine/foundation/cloud"
 	"seikan/storage"
@@ -163,7 +164,7 @@ func TestDefaultCredentialsWriteAndReportTheirIdentity(t *testing.T) {
 }
 
 func TestErrorsNameIdentityAndRemedyButNoSecret(t *testing.T) {
-	dead := "http://" + storagetest.DeadAddress(t)
+	dead := "http://" + ports.Closed(t)
 	blobs.Isolate(t, dead)
 	g := blobs.SharedGoogle(t)
 	g.Tokens.ReadOnly.Store(true)

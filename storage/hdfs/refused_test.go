@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/ports"
 	"seikan/appliance/testbed/seeds"
 	"seikan/storage"
 	"seikan/storage/storagetest"
@@ -29,7 +30,7 @@ func TestErrorsNameTheKeyToChange(t *testing.T) {
 		words  []string
 	}{
 		"no rights":      {map[string]string{keyUser: "nobody"}, []string{"nobody", "namespace", keyUser}},
-		"dead endpoint":  {map[string]string{keyFS: "hdfs://" + storagetest.DeadAddress(t)}, []string{keyFS, "connection refused"}},
+		"dead endpoint":  {map[string]string{keyFS: "hdfs://" + ports.Closed(t)}, []string{keyFS, "connection refused"}},
 		"unknown host":   {map[string]string{keyFS: "hdfs://no-such-host.invalid"}, []string{keyFS, "no-such-host.invalid:8020"}},
 		"not a NameNode": {map[string]string{keyFS: strings.Replace(web.URL, "http:", "hdfs:", 1)}, []string{keyFS, "RPC port"}},
 	} {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/ports"
 	"seikan/appliance/testbed/seeds"
 	"seikan/storage"
 	"seikan/storage/storagetest"
@@ -20,7 +21,7 @@ func TestErrorsNameTheKeyToChange(t *testing.T) {
 		"wrong secret":         {Change: map[string]string{keySecret: "not-the-secret"}, Words: []string{keySecret}},
 		"wrong secret with V1": {Change: map[string]string{keySecret: "not-the-secret", keySignature: "V1"}, Words: []string{keySecret}},
 		"missing bucket":       {Change: map[string]string{keyBucket: "oss://no-such-bucket"}, Words: []string{keyBucket, "no-such-bucket"}, Stat: true},
-		"dead endpoint":        {Change: map[string]string{keyEndpoint: "http://" + storagetest.DeadAddress(t)}, Words: []string{keyEndpoint, "connection refused"}},
+		"dead endpoint":        {Change: map[string]string{keyEndpoint: "http://" + ports.Closed(t)}, Words: []string{keyEndpoint, "connection refused"}},
 		"unknown host":         {Change: map[string]string{keyEndpoint: "http://no-such-host.invalid"}, Words: []string{keyEndpoint, "no-such-host.invalid"}},
 		"not OSS":              {Change: map[string]string{keyEndpoint: page}, Words: []string{keyEndpoint, "is an OSS server"}},
 		"another web server":   {Change: map[string]string{keyEndpoint: empty}, Words: []string{keyEndpoint, "is an OSS server"}},

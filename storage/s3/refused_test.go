@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/ports"
 	"seikan/storage"
 	"seikan/storage/storagetest"
 )
@@ -20,7 +21,7 @@ func TestErrorsNameTheKeyToChange(t *testing.T) {
 		"wrong secret":       {Change: map[string]string{keySecret: "not-the-secret"}, Words: []string{keySecret}},
 		"missing bucket":     {Change: map[string]string{keyBucket: "s3a://no-such-bucket"}, Words: []string{keyBucket, "no-such-bucket"}, Stat: true},
 		"no rights":          {Change: map[string]string{keyProvider: "org.apache.hadoop.fs.s3a.AnonymousAWSCredentialsProvider"}, Words: []string{keyAccess}},
-		"dead endpoint":      {Change: map[string]string{keyEndpoint: "http://" + storagetest.DeadAddress(t)}, Words: []string{keyEndpoint, "connection refused"}},
+		"dead endpoint":      {Change: map[string]string{keyEndpoint: "http://" + ports.Closed(t)}, Words: []string{keyEndpoint, "connection refused"}},
 		"unknown host":       {Change: map[string]string{keyEndpoint: "http://no-such-host.invalid"}, Words: []string{keyEndpoint, "no-such-host.invalid"}},
 		"https for http":     {Change: map[string]string{keyEndpoint: strings.Replace(minio(t)[keyEndpoint], "http://", "https://", 1)}, Words: []string{keyEndpoint, "http, not https"}},
 		"not S3":             {Change: map[string]string{keyEndpoint: page}, Words: []string{keyEndpoint, "is an S3 server"}},

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/ports"
 	"seikan/appliance/testbed/seeds"
 	"seikan/storage"
 	"seikan/storage/storagetest"
@@ -27,7 +28,7 @@ func TestErrorsNameTheKeyToChange(t *testing.T) {
 		"wrong key":         {map[string]string{keyKey: "not-the-secret"}, []string{keyKey}},
 		"missing container": {map[string]string{keyContainer: "no-such-container"}, []string{keyContainer, "no-such-container"}},
 		"no rights":         {map[string]string{keyContainer: made.c.Container, keyUser: reader}, []string{reader, made.c.Container}},
-		"dead endpoint":     {map[string]string{keyAuthURL: "http://" + storagetest.DeadAddress(t) + "/auth/v1.0"}, []string{keyAuthURL, "connection refused"}},
+		"dead endpoint":     {map[string]string{keyAuthURL: "http://" + ports.Closed(t) + "/auth/v1.0"}, []string{keyAuthURL, "connection refused"}},
 		"unknown host":      {map[string]string{keyAuthURL: "http://no-such-host.invalid/auth/v1.0"}, []string{keyAuthURL, "no-such-host.invalid"}},
 		"not Swift":         {map[string]string{keyAuthURL: web.URL + "/v1.0"}, []string{keyAuthURL}},
 		"not Keystone":      {map[string]string{keyVersion: "3"}, []string{keyAuthURL}},

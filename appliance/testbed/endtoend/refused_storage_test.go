@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/ports"
 	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 
@@ -22,7 +23,6 @@ import (
 	"seikan/appliance/testbed/lacking"
 	"seikan/appliance/testbed/parts"
 	"seikan/storage/open"
-	"seikan/storage/storagetest"
 )
 
 // TestAStorageThatCannotBeUsedIsRefusedAtStart starts nodes with common configuration errors against real
@@ -119,7 +119,7 @@ func TestAWrongClockIsWarnedOfAndSignaturesHold(t *testing.T) {
 // so the node runs and names the key.
 func TestAStorageThatDoesNotAnswerIsWarnedOfAtStart(t *testing.T) {
 	t.Parallel()
-	dead := storagetest.DeadAddress(t)
+	dead := ports.Closed(t)
 	web := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(web.Close)
 	for _, c := range []struct{ kind, key, value, says string }{

@@ -72,3 +72,16 @@ func TestAPortIsFreeWhileProcessesStart(t *testing.T) {
 		}
 	}
 }
+
+func TestAClosedPortRefusesClientsAndServers(t *testing.T) {
+	t.Parallel()
+	address := Closed(t)
+	if conn, err := net.Dial("tcp", address); err == nil {
+		conn.Close()
+		t.Error("a client has connected")
+	}
+	if l, err := net.Listen("tcp", address); err == nil {
+		l.Close()
+		t.Error("a server has got the port")
+	}
+}

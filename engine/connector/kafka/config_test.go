@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/appliance/testbed/ports"
 	"seikan/appliance/testbed/wait"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -42,7 +43,7 @@ const plainLogin = `org.apache.kafka.common.security.plain.PlainLoginModule requ
 
 func TestPropertiesMayBeNestedOrFlat(t *testing.T) {
 	t.Parallel()
-	address := closedPort(t)
+	address := ports.Closed(t)
 	for _, config := range []string{
 		`kafka.config = { security.protocol = SASL_PLAINTEXT, sasl.mechanism = PLAIN, sasl.jaas.config = """` + plainLogin + `""", client.id = me }`,
 		`kafka.config { security { protocol = sasl_plaintext }, sasl { mechanism = PLAIN, jaas { config = """` + plainLogin + `""" } }, client { id = me } }`,

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"net"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/ports"
 	"seikan/engine/foundation/retry"
 )
 
@@ -44,27 +44,9 @@ func permanently(t *testing.T, err error, texts ...string) {
 	}
 }
 
-// closedPort returns a loopback address that belongs to the test and refuses connections.
-func closedPort(t *testing.T) string {
-	t.Helper()
-	socket, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = syscall.Close(socket) })
-	if err := syscall.Bind(socket, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}); err != nil { // and no Listen
-		t.Fatal(err)
-	}
-	name, err := syscall.Getsockname(socket)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return fmt.Sprintf("127.0.0.1:%d", name.(*syscall.SockaddrInet4).Port)
-}
-
 func TestNobodyAnswers(t *testing.T) {
 	t.Parallel()
-	one, other := closedPort(t), closedPort(t)
+	one, other := ports.Closed(t), ports.Closed(t)
 	err := opens(t, one+","+other, "")
 	for _, want := range []string{"bootstrap.servers", one + " refuses connections", other + " refuses connections"} {
 		if err == nil || retry.IsPermanent(err) || !strings.Contains(err.Error(), want) {

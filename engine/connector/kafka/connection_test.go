@@ -17,6 +17,7 @@ import (
 
 	"seikan/appliance/testbed/kafkatopic"
 	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/ports"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/plugintest"
 )
@@ -165,7 +166,7 @@ func TestMissingRightsAndTopics(t *testing.T) {
 // A job that is running waits for its broker; whoever submits one learns of it at once.
 func TestBrokerAwayOrBehindAWrongAddress(t *testing.T) {
 	t.Parallel()
-	advertised := closedPort(t)
+	advertised := ports.Closed(t)
 	server := parts.Own(t, "kafka", "KAFKA_ADVERTISED="+advertised)
 	wrong := opens(t, server.Env["KAFKA_PROXIED_ADDR"], "")
 	for _, want := range []string{"advertised.listeners", advertised + " refuses connections"} {

@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/contract"
+	"seikan/appliance/testbed/ports"
 	"seikan/appliance/testbed/wait"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/pathguard"
@@ -86,7 +87,7 @@ func (c cluster) kerberos(t *testing.T) {
 	} {
 		permanently(t, c.logsIn(t, login), want)
 	}
-	conf := "[libdefaults]\nudp_preference_limit = 1\n[realms]\nPARTS = {\nkdc = " + closedPort(t) + "\n}\n"
+	conf := "[libdefaults]\nudp_preference_limit = 1\n[realms]\nPARTS = {\nkdc = " + ports.Closed(t) + "\n}\n"
 	if err := os.WriteFile(dir+"/krb5.conf", []byte(conf), 0o600); err != nil {
 		t.Fatal(err)
 	}
