@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -28,9 +29,8 @@ func (s *Service) plannedCompatibility(row state.Job) (plugin.Compatibility, err
 	return plugin.StoredCompatibility(summary.SeaTunnelZone), nil
 }
 
-// lastCompatibility returns the choice of the last run of a job. It returns present if there is no such run, or if the file asks for
-// other forms.
-func (s *Service) lastCompatibility(ctx context.Context, file *job.File, same submit.Identity, present plugin.Compatibility) (plugin.Compatibility, error) {
+// lastCompatibility returns the choice of the last run of a job. It returns present if there is no such run.
+func (s *Service) lastCompatibility(ctx context.Context, same submit.Identity, present plugin.Compatibility) (plugin.Compatibility, error) {
 	if present.Fixed || s.State == nil || same == (submit.Identity{}) {
 		return present, nil
 	}
@@ -38,16 +38,18 @@ func (s *Service) lastCompatibility(ctx context.Context, file *job.File, same su
 	if err != nil || !ran {
 		return present, err
 	}
-	last := plugin.StoredCompatibility(zone)
+	return plugin.StoredCompatibility(zone), nil
+}
+
+// asksForOtherForms reports whether the env of a file contradicts a choice.
+func asksForOtherForms(file *job.File, choice plugin.Compatibility) bool {
 	env, _ := plan.ParseEnv(file.Env) // the plan reports its problems
-	if asked := env.Compatibility.Forms; env.NativeTypes || (asked != "" && asked != last.Forms) {
-		return present, nil
-	}
-	return last, nil
+	asked := env.Compatibility.Forms
+	return env.NativeTypes || (asked != "" && asked != choice.Forms)
 }
 
 // buildRun is build for a run. A job that reads only what is new continues its last run, so it keeps that run's forms in common.
-// So does one that would add other local times to a table.
+// So does one that would add other local times to a table, which fails if its file asks for them.
 func (s *Service) buildRun(ctx context.Context, file *job.File, same submit.Identity, common *plugin.Job) (*plan.Plan, error) {
 	*common = s.withAnnouncements(ctx, *common, file, same)
 	p, err := s.build(ctx, file, *common)
@@ -58,9 +60,12 @@ func (s *Service) buildRun(ctx context.Context, file *job.File, same submit.Iden
 	if !continues && !slices.ContainsFunc(p.Pipelines, readsInstants) {
 		return p, nil
 	}
-	last, err := s.lastCompatibility(ctx, file, same, common.Compatibility)
+	last, err := s.lastCompatibility(ctx, same, common.Compatibility)
 	if err != nil || !last.Fixed || last.Zone == p.Env.SeaTunnelZone() {
 		return p, err
+	}
+	if asksForOtherForms(file, last) {
+		return p, refuseMixedTimes(ctx, p, last.Zone)
 	}
 	if !continues && !addsLocalTimes(ctx, p) {
 		return p, nil
@@ -72,6 +77,20 @@ func (s *Service) buildRun(ctx context.Context, file *job.File, same submit.Iden
 	kept := conf.Diagnostic{Warning: true, Cause: seatunneldiff.ErrOtherOutput, Help: "to change that, copy all rows again under another job name"}
 	p.Warnings.Add(kept.Saying("the job adds to its earlier runs, so it keeps their time zone and compatibility = %s", last.Forms))
 	return p, nil
+}
+
+// refuseMixedTimes returns an error if a job would add local times to a table in which its last run has used another SeaTunnel zone.
+func refuseMixedTimes(ctx context.Context, p *plan.Plan, lastZone string) error {
+	before, now := zoneOfLocalTimes(lastZone), zoneOfLocalTimes(p.Env.SeaTunnelZone())
+	if before == now || !addsLocalTimes(ctx, p) {
+		return nil
+	}
+	mixed := conf.Diagnostic{Help: "undo the change of env, or empty the table and copy all rows again; to mix the times anyway, give the job another name"}
+	return conf.Diagnostics{mixed.Saying("the job would add local times of %s to a table in which its last run has written those of %s", now, before)}
+}
+
+func zoneOfLocalTimes(seaTunnelZone string) string {
+	return strings.TrimPrefix(cmp.Or(seaTunnelZone, "UTC"), "Etc/")
 }
 
 func readsOnlyNew(p *plan.Pipeline) bool { return p.Source.Source.Traits().OnlyNew }

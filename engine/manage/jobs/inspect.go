@@ -77,8 +77,12 @@ func (s *Service) Inspect(ctx context.Context, subject Subject) (*Inspection, er
 		return nil, err
 	}
 	if j, invalid := submit.FromFile(submit.Request{Path: subject.Path}, subject.File); invalid == nil { // otherwise the plan fails
-		if common.Compatibility, err = s.lastCompatibility(ctx, subject.File, j.Identity(), common.Compatibility); err != nil {
+		last, err := s.lastCompatibility(ctx, j.Identity(), common.Compatibility)
+		if err != nil {
 			return nil, err
+		}
+		if !asksForOtherForms(subject.File, last) {
+			common.Compatibility = last
 		}
 	}
 	p, err := s.build(ctx, subject.File, common)
