@@ -25,6 +25,8 @@ type situation struct {
 	before string // its result until the copy runs
 	after  string // its result once the copy has run; "" if the copy is refused
 	says   string
+
+	refusesCopy bool // only job files run
 }
 
 const (
@@ -96,7 +98,8 @@ var situations = map[hazard.Kind]func(t *testing.T) situation{
 		args := []string{source.url + "/users", target.url + "/users", "--set", "enable_upsert=false"}
 		seikan(t, t.TempDir(), 1, append([]string{"copy", "--strict", "--set", "dirty.max-count=1"}, args...)...)
 		target.run("ALTER TABLE users DROP CONSTRAINT small")
-		return situation{args: args, data: target, query: userIDs, before: "1", after: "1, 1, 2", says: "did not finish and has left rows"}
+		return situation{args: args, data: target, query: userIDs, before: "1", after: "1, 1, 2", says: "did not finish and has left rows",
+			refusesCopy: true}
 	},
 }
 
@@ -129,6 +132,11 @@ func TestP15EveryFrontEndMeetsEveryHazard(t *testing.T) {
 				if hasRun := s.after != "" && i > 0; hasRun {
 					s = arrange(t)
 				}
+				if i == 0 && s.refusesCopy {
+					contains(t, seikan(t, t.TempDir(), 1, append([]string{"copy"}, s.args...)...), s.says, "--yes")
+					s.data.expect(s.query, s.before)
+					continue
+				}
 				run()
 				s.data.expect(s.query, cmp.Or(s.after, s.before))
 			}
@@ -138,6 +146,28 @@ func TestP15EveryFrontEndMeetsEveryHazard(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestRowsThatAFailedCopyHasLeftAreRefusedOrReported(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		flag, statement, want string
+	}{
+		"consent":         {flag: "--yes", want: "1, 1, 2"},
+		"a replacement":   {flag: "--replace", want: "1, 2"},
+		"an empty target": {flag: "--strict", statement: "DELETE FROM users", want: "1, 2"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := situations[hazard.LeftRows](t)
+			if c.statement != "" {
+				s.data.run(c.statement)
+			}
+			lacksAll(t, seikan(t, t.TempDir(), 0, append([]string{"copy", c.flag}, s.args...)...), "left rows")
+			s.data.expect(s.query, c.want)
+		})
+	}
+	s := situations[hazard.LeftRows](t)
+	contains(t, seikan(t, t.TempDir(), 0, "run", s.file(t), "-o", "json"), "rows_repeated")
 }
 
 const quickCheckpoints = "checkpoint.interval=200"

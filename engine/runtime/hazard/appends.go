@@ -31,7 +31,27 @@ func ReportAppends(ctx context.Context, p *plan.Pipeline, sink *plan.SinkNode, t
 		return
 	}
 	at := place{p, plan.Target{Sink: slices.Index(p.Sinks, sink), Table: table}}
+	reruns.guard.reportLeftRows(sink, table, task)
 	logUnknown(ctx, task.Log, reruns.report(ctx, at, task))
+}
+
+// reportLeftRows reports that a table may get the rows of an unfinished run again, unless the user has agreed to that.
+func (g *Guard) reportLeftRows(sink *plan.SinkNode, table int, task plugin.Task) {
+	if g.found == nil || g.Intent.Confirmed {
+		return
+	}
+	for _, t := range g.found.targets {
+		if t.left == nil || t.sink != sink || !slices.Contains(t.group.Tables, table) {
+			continue
+		}
+		task.Report(report.Difference{
+			Code:   report.RowsRepeated,
+			Table:  sink.Tables[table].Table,
+			Cause:  "an earlier run did not finish and has left rows in the target, so those that this run reads again are there twice",
+			Remedy: "delete the duplicates; after the next failure, restore the run instead of starting a new one",
+			Strict: report.PassesStrict,
+		}.Counted("job %s of %s", shown(t.left.JobID), shownTime(t.left.began)))
+	}
 }
 
 func (h *Reruns) report(ctx context.Context, at place, task plugin.Task) error {

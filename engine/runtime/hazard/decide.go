@@ -166,10 +166,13 @@ func (d *decision) leftRows() {
 		return
 	}
 	job, began := shown(d.left.JobID), shownTime(d.left.began)
-	if d.intent.Load == nil { // the input may be another, and a scheduled job must keep running
-		d.add(LeftRows, Warning,
-			advice.New("job %s of %s did not finish and has left rows in the target, which this run may add again", job, began),
-			advice.New("look for duplicates afterwards"))
+	if d.intent.Load == nil {
+		problem := advice.New("job %s of %s did not finish and has left rows in the target, which this run may add again", job, began)
+		if d.intent.Copy {
+			d.add(LeftRows, Refusal, problem, advice.New(LeftRowsRemedy))
+			return
+		}
+		d.add(LeftRows, Warning, problem, advice.New("look for duplicates afterwards")) // SeaTunnel runs such a job file
 		return
 	}
 	if d.left.CommitsAt > 0 {

@@ -31,6 +31,7 @@ func TestConsentLiftsOnlyItsOwnHazard(t *testing.T) {
 		"a resumed job keeps running":      {referred(true, true), Intent{}, true, "", Note},
 		"a repeated load":                  {target{left: &earlierLoad{}}, Intent{Load: &Load{}}, false, LeftRows, Refusal},
 		"a repeated load with yes":         {target{left: &earlierLoad{}}, Intent{Load: &Load{}, Confirmed: true}, false, "", Note},
+		"a repeated copy of a table":       {target{left: &earlierLoad{}}, Intent{Copy: true}, false, LeftRows, Refusal},
 		"a repeated job file":              {target{left: &earlierLoad{}}, Intent{}, false, LeftRows, Warning},
 	} {
 		var got Hazard
