@@ -253,7 +253,7 @@ func TestP16ASubmitWithVariablesDoesNotRunAnOutdatedFile(t *testing.T) {
 	d.execute("in.db", "UPDATE a SET total = 1 WHERE id = 290")
 
 	d.write("", "x")
-	d.says(1, "Resume it first", submit...)
+	d.says(1, "Resume it first.*\n.*name it after the ID", submit...)
 
 	d.write(briskly, "x")
 	d.says(0, "resuming job", submit...)
