@@ -44,15 +44,8 @@ func (s *Table) applyChanges(ctx context.Context, conn *sql.Conn, changes []reco
 		if err != nil {
 			return err
 		}
-		for _, statement := range statements {
-			if err := dialect.ExecAll(ctx, conn, s.Dialect, statement); err != nil {
-				return err
-			}
-		}
-		if clause := defaults[c.Column.Name]; clause != "" && len(statements) > 0 {
-			if err := s.restoreDefault(ctx, conn, c.Column, clause); err != nil {
-				return err
-			}
+		if err := s.alterKeepingDefault(ctx, conn, c.Column, statements, defaults[c.Column.Name]); err != nil {
+			return err
 		}
 	}
 	return nil

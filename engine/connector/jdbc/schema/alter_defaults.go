@@ -15,7 +15,7 @@ import (
 )
 
 // A new type drops the default of a column, or gives it that of the source. A default that the target did not get from the source
-// is set again afterwards, and the database decides whether it fits.
+// is set again, and the database decides whether it fits.
 
 // ownDefaults returns those defaults of the columns whose types change, by their new names in the input.
 func (s *Table) ownDefaults(ctx context.Context, conn *sql.Conn, changes []record.ColumnChange) (map[string]string, error) {
@@ -58,6 +58,35 @@ func (s *Table) readDefaults(ctx context.Context, conn *sql.Conn) (func(column s
 	}, err
 }
 
+// alterKeepingDefault runs the statements that alter the input column c. clause is its result of ownDefaults.
+//
+// Where a statement redefines the column, it gets the default too: it commits by itself, and no later attempt would know the clause.
+func (s *Table) alterKeepingDefault(ctx context.Context, conn *sql.Conn, c record.Column, statements []string, clause string) error {
+	if clause == "" || len(statements) == 0 {
+		return dialect.ExecAll(ctx, conn, s.Dialect, statements...)
+	}
+	last := statements[len(statements)-1]
+	if err := dialect.ExecAll(ctx, conn, s.Dialect, statements[:len(statements)-1]...); err != nil {
+		return err
+	}
+	redefiner := s.Dialect.Abilities().Redefiner
+	hasOwnDefault := c.Default == nil && strings.Contains(last, " DEFAULT ")
+	dropsDefault := redefiner != nil && redefiner.Redefines(s.Path, last) && !hasOwnDefault
+	if dropsDefault {
+		if isSet, err := s.tryDefault(ctx, conn, last, c, clause); isSet || err != nil {
+			return err
+		}
+	}
+	err := dialect.ExecAll(ctx, conn, s.Dialect, last)
+	if err == nil {
+		err = s.restoreDefault(ctx, conn, c, clause)
+	}
+	if dropsDefault && err != nil && !s.isRefusal(err) { // the statement may have taken effect
+		s.reportDroppedDefault(c, clause)
+	}
+	return err
+}
+
 // restoreDefault gives the input column c a clause of ownDefaults if it has lost that, or reports that the database refuses it.
 func (s *Table) restoreDefault(ctx context.Context, conn *sql.Conn, c record.Column, clause string) error {
 	d, name := s.Dialect, s.ColumnName(c.Name)
@@ -68,21 +97,37 @@ func (s *Table) restoreDefault(ctx context.Context, conn *sql.Conn, c record.Col
 	if now := defaultOf(name); now != "" && !isDefaultOf(c, now) {
 		return nil
 	}
+	isSet, err := s.tryDefault(ctx, conn, "ALTER TABLE "+d.Table(s.Path)+" ALTER COLUMN "+d.Quote(name)+" SET", c, clause)
+	if !isSet && err == nil {
+		s.reportDroppedDefault(c, clause)
+	}
+	return err
+}
+
+// tryDefault reports whether the database accepts the beginning of a statement with the default of a clause for the input column c.
+func (s *Table) tryDefault(ctx context.Context, conn *sql.Conn, beginning string, c record.Column, clause string) (isSet bool, _ error) {
 	value := defaultValue(clause)
 	values := []string{value}
 	if c.Type.Kind == record.String { // MySQL takes only expressions for TEXT
 		values = append(values, "("+value+")")
 	}
 	for _, value := range values {
-		isSet, err := s.tryStatement(ctx, conn, "ALTER TABLE "+d.Table(s.Path)+" ALTER COLUMN "+d.Quote(name)+" SET DEFAULT "+value)
-		if isSet || err != nil {
-			return err
+		if isSet, err := s.tryStatement(ctx, conn, beginning+" DEFAULT "+value); isSet || err != nil {
+			return isSet, err
 		}
 	}
+	return false, nil
+}
+
+func (s *Table) reportDroppedDefault(c record.Column, clause string) {
 	s.reportAll(s.Report, report.Difference{Code: report.SchemaDiffers, Column: c.Name, Example: clause, Strict: report.PassesStrict,
 		Cause:  "the default of a column of the target does not fit the new type of its source, and was dropped",
 		Remedy: "give the column a default of the new type"})
-	return nil
+}
+
+func (s *Table) isRefusal(err error) bool {
+	kind := s.Dialect.Classify(err)
+	return kind == dialect.Permanent || kind == dialect.RejectedRow
 }
 
 // tryStatement reports whether the database accepts a statement of Alter. A refusal does not end the transaction.
@@ -97,7 +142,7 @@ func (s *Table) tryStatement(ctx context.Context, conn *sql.Conn, statement stri
 	if err == nil {
 		return true, nil
 	}
-	if kind := d.Classify(err); kind != dialect.Permanent && kind != dialect.RejectedRow {
+	if !s.isRefusal(err) {
 		return false, err
 	}
 	return false, dialect.ExecAll(ctx, conn, d, undo...)
