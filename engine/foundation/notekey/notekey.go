@@ -193,6 +193,11 @@ func AdvancedRecords(pipeline int) Key { return key("advanced records %d", pipel
 // PeriodSplits has the splits with which a run of a period continues after a cancel, as JSON that may be sealed, in Base64.
 func PeriodSplits(pipeline int) Key { return key("period splits %d", pipeline) }
 
+// SuspectedTables is a JSON array with the tables of a mirror that a subtask has yet to compare.
+func SuspectedTables(pipeline, subtask int) Key {
+	return key("suspected tables %d %d", pipeline, subtask)
+}
+
 // Masks is a JSON array with the masked columns that the targets of a run still have, see hazard.mask.
 func Masks() Key { return key("masks") }
 

@@ -42,6 +42,7 @@ func TestStoredKeysNeverChange(t *testing.T) {
 		{Masks(), "note:masks"},
 		{Inputs(1), "note:inputs 1"},
 		{Appended(1, 2, 3), "note:appended 1 2 3"},
+		{SuspectedTables(1, 2), "note:suspected tables 1 2"},
 		{LostTarget(1, "a"), "note:lost target 1 a"},
 		{GuardedPass(1, "TABLE"), "note:guarded pass 1 TABLE"},
 		{ExcludedColumns(1), "note:excluded columns 1"},

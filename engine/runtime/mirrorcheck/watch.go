@@ -42,11 +42,14 @@ type Watch struct {
 	mu     sync.Mutex
 	tables map[string]*watched // by the name in the source
 	wake   chan struct{}
+	// changed tells keepNote that other tables may be unsettled.
+	changed chan struct{}
 }
 
 // watched is a table that has been suspected.
 type watched struct {
 	suspected bool
+	unsettled bool // it is suspected, or is being compared
 	notBefore time.Time
 	pause     time.Duration
 }
@@ -60,7 +63,8 @@ func New(p *plan.Plan, task plugin.Task, jobs *state.Jobs, verify cutover.Verifi
 	if !follows {
 		return nil
 	}
-	return &Watch{Plan: p, Task: task, Jobs: jobs, Verify: verify, tables: map[string]*watched{}, wake: make(chan struct{}, 1)}
+	return &Watch{Plan: p, Task: task, Jobs: jobs, Verify: verify, tables: map[string]*watched{},
+		wake: make(chan struct{}, 1), changed: make(chan struct{}, 1)}
 }
 
 // Suspect is plugin.Task.Suspect.
@@ -73,17 +77,26 @@ func (w *Watch) Suspect(table string) {
 			if w.tables[origin] == nil {
 				w.tables[origin] = &watched{}
 			}
-			w.tables[origin].suspected = true
+			t := w.tables[origin]
+			if !t.unsettled {
+				signal(w.changed)
+			}
+			t.suspected = true
+			t.unsettled = true
 		}
 	}
-	select {
-	case w.wake <- struct{}{}:
-	default:
-	}
+	signal(w.wake)
 }
 
 // Run compares tables until ctx ends. lag returns the age of the oldest change that the subtask has not written.
 func (w *Watch) Run(ctx context.Context, lag func() time.Duration) {
+	if w.Task.Notes != nil {
+		ctx, cancel := context.WithCancel(ctx)
+		var keeping sync.WaitGroup
+		keeping.Go(func() { w.keepNote(ctx) })
+		defer keeping.Wait()
+		defer cancel()
+	}
 	for ctx.Err() == nil {
 		table, wait := w.next(time.Now())
 		if table == "" {
@@ -137,6 +150,8 @@ func (w *Watch) postpone(table string, now time.Time, took time.Duration, settle
 	t.pause = min(max(2*t.pause, firstPause), longestPause)
 	t.notBefore = now.Add(max(t.pause, pauseFactor*took))
 	t.suspected = t.suspected || !settled
+	t.unsettled = t.suspected
+	signal(w.changed)
 }
 
 // compare compares a table and records the result. It returns false if that has to be repeated.
@@ -151,6 +166,9 @@ func (w *Watch) compare(ctx context.Context, table string, lag func() time.Durat
 	}
 	if err := catchUp(ctx); err != nil {
 		return false, err
+	}
+	if len(w.Plan.Pipelines[w.Task.Pipeline-1].Targets(table)) == 0 { // it has left the job since an earlier attempt
+		return true, nil
 	}
 	before, err := w.stateOf(ctx, table)
 	if err != nil || before.State != state.TableFollowing {
@@ -170,7 +188,8 @@ func (w *Watch) compare(ctx context.Context, table string, lag func() time.Durat
 	if err != nil || after.State != before.State || !after.Since.Equal(before.Since) { // a resync has intervened
 		return false, err
 	}
-	return true, w.record(ctx, table, began, targets, known)
+	err = w.record(ctx, table, began, targets, known)
+	return ctx.Err() == nil, err
 }
 
 func (w *Watch) stateOf(ctx context.Context, table string) (state.Table, error) {

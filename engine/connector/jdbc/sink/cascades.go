@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -190,8 +191,8 @@ func (c *cascade) wasDeleted(k *record.Cascade, p keyUpdate) bool {
 func (c *cascade) act(ctx context.Context, k *record.Cascade, child *tableWriter, parents []keyUpdate, depth int) error {
 	s := child.s
 	columns := columnsOf(s.Input, k.Columns)
-	if suspect := child.task.Suspect; suspect != nil && slices.ContainsFunc(columns, s.mayMissSpellings) {
-		suspect(s.Input.Table())
+	if err := child.doubtSpellings(ctx, columns); err != nil {
+		return inTable(child, err)
 	}
 	action := k.Action(parents[0].after == nil)
 	removes := parents[0].after == nil && action == record.CascadeRows
@@ -241,12 +242,46 @@ func (c *cascade) act(ctx context.Context, k *record.Cascade, child *tableWriter
 	return nil
 }
 
-// mayMissSpellings reports whether the source may take texts of a column for equal that the target tells apart, such as abc and ABC.
-// No statement then finds exactly the rows that a foreign key has changed, so the engine must compare the table.
-func (s *sink) mayMissSpellings(column int) bool {
-	collation := s.Input.Columns[column].Collation
-	stored := s.Existing(column)
-	return strings.HasSuffix(collation, "_ci") && (stored == nil || stored.Collation != collation)
+// doubtSpellings handles a foreign key whose texts the source may take for equal although the target tells them apart, such as abc and
+// ABC. No statement finds exactly the rows that it has changed. So the engine compares the table, or else the job reports the column.
+func (w *tableWriter) doubtSpellings(ctx context.Context, columns []int) error {
+	s := w.s
+	for _, i := range columns {
+		in := s.Input.Columns[i]
+		if !mayMissSpellings(in, s.Existing(i)) || slices.Contains(w.doubtedColumns, in.Name) {
+			continue
+		}
+		if w.task.Suspect != nil {
+			w.task.Suspect(s.Input.Table())
+			return nil
+		}
+		info, err := w.d.Describe(ctx, w.conn, w.target().Path) // only tables that have had rows are described
+		if err != nil || info == nil {
+			return err
+		}
+		w.doubtedColumns = append(w.doubtedColumns, in.Name)
+		if mayMissSpellings(in, s.StoredColumn(info, i)) {
+			w.task.Report(missedSpellings(s.Input.Table(), in.Name))
+		}
+	}
+	return nil
+}
+
+// mayMissSpellings reports whether a column of the input may be compared more loosely than the stored one, which may be nil.
+func mayMissSpellings(in record.Column, stored *record.Column) bool {
+	return strings.HasSuffix(in.Collation, "_ci") && (stored == nil || stored.Collation != in.Collation)
+}
+
+func missedSpellings(table, column string) report.Difference {
+	return report.Difference{
+		Code:   report.ChangesMissed,
+		Origin: report.Predicted,
+		Strict: report.PassesStrict,
+		Table:  table,
+		Column: column,
+		Cause:  "a foreign key that ignores case has acted in the source, so the target may have missed rows that spell their parent differently",
+		Remedy: "verify the table, and resync it if it differs",
+	}
 }
 
 // withAssigned returns the values of some columns after an assignment to others, of which some are the same.

@@ -36,7 +36,8 @@ type tableWriter struct {
 	alterationsOf *sink        // for which they were found
 	inserted      *sink        // see findInserted
 
-	routingRead time.Time // see refreshRouting
+	routingRead    time.Time // see refreshRouting
+	doubtedColumns []string  // that doubtSpellings has examined for the report
 
 	tableRelations
 	held   bool         // s is the table of held rows, see heldrows.go
