@@ -12,6 +12,11 @@ type Targets interface {
 	// Shares reports whether a target of a table is a Pruner that is Shared, and no SchemalessSink, so that another table may alter
 	// its columns.
 	Shares(table string) bool
+	// Merged returns an entry for each target that replaces the rows of several tables by their key. It has the columns of these
+	// tables that become that key, and lacks the tables for which a transform computes it.
+	Merged() []map[string][]string
+	// Repeatable reports whether all targets of a table stay as they are if a row is written again.
+	Repeatable(table string) bool
 	// Schemaless reports whether a target of a table is a SchemalessSink that KeepsOldFields.
 	Schemaless(table string) bool
 	// ReplacesRows reports whether a target of a table overwrites all columns of a row, also those that the job does not write.
@@ -56,6 +61,8 @@ type noTargets struct{}
 func (noTargets) Prunes(string) []string        { return nil }
 func (noTargets) Clearers(string) []Clearer     { return nil }
 func (noTargets) Shares(string) bool            { return false }
+func (noTargets) Merged() []map[string][]string { return nil }
+func (noTargets) Repeatable(string) bool        { return false }
 func (noTargets) Schemaless(string) bool        { return false }
 func (noTargets) ReplacesRows(string) bool      { return false }
 func (noTargets) Upserts(string) bool           { return false }

@@ -35,6 +35,7 @@ func (w *window) release() {
 type collector struct {
 	follower *follower
 	tables   []*tableRows
+	shards   shardSearch
 
 	// The current window:
 	from       record.Position
@@ -69,7 +70,7 @@ type tableRows struct {
 }
 
 func newCollector(f *follower, log Log) (*collector, error) {
-	c := &collector{follower: f, continues: f.at.Skip > 0}
+	c := &collector{follower: f, shards: newShardSearch(f), continues: f.at.Skip > 0}
 	for i, t := range f.section.Tables {
 		d, err := log.Decoder(i)
 		if err != nil {
@@ -332,6 +333,11 @@ func (c *collector) flush(ctx context.Context, end *endReason) error {
 		b.To = c.from
 		b.Continues = true
 		w.events = append(w.events, record.Event{Batch: b})
+	}
+	if err := c.shards.complete(ctx, w, c.from); err != nil {
+		w.release()
+		c.follower.send(ctx, &window{err: err}) // another session would continue after the rows of the window
+		return err
 	}
 	stops := end != nil && (end.Stopped || end.CaughtUp != 0)
 	if stops && len(c.follower.at.Incidents) > 0 { // the enumerator must handle them before the source stops

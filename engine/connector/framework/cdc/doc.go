@@ -18,6 +18,7 @@
 //   - A held table keeps its old columns, because a schema change waits for approval (holds.go).
 //   - A table without a catalog grows when its rows need other columns (growth.go).
 //   - A cascade is a change by a foreign key that the log lacks. The targets repeat it (cascades.go).
+//   - Shards are tables with one target. A key that one of them removes is searched for in the others (shards.go).
 //   - A pass copies a table again, page by page, while the log is read (pages.go).
 //   - A reload reads a table without a key again, while the log waits. A deferred table gets no changes, and is reloaded at the
 //     cutover (reload.go).

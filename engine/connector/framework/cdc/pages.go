@@ -137,12 +137,34 @@ func (f *follower) awaitChange(table int, now *record.Schema) *endReason {
 
 // sendPage passes on the rows of a page, and then the position after it.
 func (f *follower) sendPage(ctx context.Context, out *collector, table int, p *Page) error {
+	events, err := f.rowsOfPage(table, p)
+	if err != nil {
+		return err
+	}
+	w := &window{events: events, rejected: p.Rejected}
+	for _, e := range events {
+		e.Batch.Split = f.split.ID
+		e.Batch.From = out.from
+		e.Batch.To = out.from
+	}
+	to, err := out.position(nil)
+	if err != nil {
+		w.release()
+		return err
+	}
+	w.events = append(w.events, record.Event{Batch: &record.Batch{Split: f.split.ID, From: out.from, To: to}})
+	out.from = to
+	f.send(ctx, w)
+	return ctx.Err()
+}
+
+// rowsOfPage returns the batches of a page with the columns that the writers know, and without a position.
+func (f *follower) rowsOfPage(table int, p *Page) (events []record.Event, _ error) {
 	t := f.section.Tables[table]
 	projection, err := f.outputs[table].projectionFrom(f.reader.source.capture.Visible(t))
 	if err != nil {
-		return tableError(t.Table(), retry.Permanent(err))
+		return nil, tableError(t.Table(), retry.Permanent(err))
 	}
-	w := &window{rejected: p.Rejected}
 	for _, b := range p.Batches {
 		b.Data.Retain()
 		rows := record.NewBatch(f.outputs[table].schema, b.Data)
@@ -154,20 +176,9 @@ func (f *follower) sendPage(ctx context.Context, out *collector, table int, p *P
 		}
 		// Positions count only the rows of the log, which come again in the same order. A ledger takes these rows wherever it is.
 		rows.Ordinals = slices.Repeat([]int64{record.Unnumbered}, rows.Rows())
-		rows.Split = f.split.ID
-		rows.From = out.from
-		rows.To = out.from
-		w.events = append(w.events, record.Event{Batch: rows})
+		events = append(events, record.Event{Batch: rows})
 	}
-	to, err := out.position(nil)
-	if err != nil {
-		w.release()
-		return err
-	}
-	w.events = append(w.events, record.Event{Batch: &record.Batch{Split: f.split.ID, From: out.from, To: to}})
-	out.from = to
-	f.send(ctx, w)
-	return ctx.Err()
+	return events, nil
 }
 
 // maxDelivered limits the transactions that a reader remembers. Only those whose sessions are still waiting can be invisible.

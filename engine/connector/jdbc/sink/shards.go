@@ -1,10 +1,34 @@
 package sink
 
-import "hash/maphash"
+import (
+	"hash/maphash"
+	"slices"
+
+	"seikan/engine/record"
+	"seikan/engine/record/fold"
+)
 
 // An application may move a row between merged shards by inserting it into the new one, and then deleting it from the old one.
-// That delete must not reach the target, which does not know whose row it has. Within a transaction, unit.steps finds such deletes.
-// Beyond that, the writer remembers who has written the latest keys.
+// That delete must not reach the target, which does not know whose row it has. A source that can search its shards sends the row
+// of the new shard after the delete. For the others, unit.steps finds such deletes within a transaction, and the writer remembers who
+// has written the latest keys.
+
+// copiedKeys returns the keys of these rows, with the last window that has each. Unlike the pages of a pass, they continue a window.
+// They replace the stored rows, so a delete before them would only make foreign keys act.
+func (u *unit) copiedKeys(keyers []fold.KeyFunc) map[rowKey]int {
+	copied := map[rowKey]int{}
+	for i, a := range u.arrivals {
+		if !a.table.s.Upserts() || !slices.Contains(a.batch.Ordinals, record.Unnumbered) || !a.batch.Continues {
+			continue
+		}
+		for row := range a.batch.Rows() {
+			if key, isComparable := keyers[i](nil, row); isComparable {
+				copied[rowKey{a.table.same, string(key)}] = a.window
+			}
+		}
+	}
+	return copied
+}
 
 // ownersPerGeneration keeps both generations of keyOwners within about 8 MiB.
 const ownersPerGeneration = 100_000

@@ -71,6 +71,7 @@ func (u *unit) steps() (out []*step) {
 	var buf []byte
 	changes := u.changesInOrder()
 	returns := u.returningRows(changes, keyers)
+	copied := u.copiedKeys(keyers)
 	for _, r := range changes {
 		if returns[r] {
 			current = nil // or its span could come to include the row
@@ -86,6 +87,9 @@ func (u *unit) steps() (out []*step) {
 		hasMoved := inOtherTable && !before.deleted
 		if deletes && !seen {
 			hasMoved = u.writer.owners.isOthers(key, t)
+		}
+		if window, isCopied := copied[key]; isCopied && window >= u.arrivals[r.arrival].window {
+			hasMoved = true
 		}
 		if deletes && hasMoved { // to another table, which inserted the row first; see shards.go
 			current = nil

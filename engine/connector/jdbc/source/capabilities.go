@@ -7,6 +7,7 @@ import (
 
 var (
 	_ cdc.Interpreter        = (*Capture)(nil)
+	_ cdc.KeyFinder          = (*Capture)(nil)
 	_ plugin.CorrectedSource = (*Source)(nil)
 	_ plugin.DataReader      = (*Capture)(nil)
 	_ plugin.Selector        = (*Capture)(nil)

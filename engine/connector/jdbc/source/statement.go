@@ -33,6 +33,11 @@ func (s *splitReader) statement() (text string, args []any, skip rowSkipper, err
 	if within != "" {
 		conditions = append(conditions, within)
 	}
+	if t.search != nil {
+		found, more := t.finds(d, *t.search, len(args)+1)
+		conditions = append(conditions, found)
+		args = append(args, more...)
+	}
 	after, more, skip, err := s.after(len(args) + 1)
 	if err != nil {
 		return "", nil, skip, err

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
@@ -48,6 +49,8 @@ type table struct {
 	queryKey []string
 	// sorted replaces from for a query that is read in its own order, see keepOrder; otherwise it is "".
 	sorted string
+	// search, unless nil, selects the rows that are read.
+	search *cdc.Search
 
 	column       *orderColumn // the split column, or nil
 	nullable     bool         // column may be null
