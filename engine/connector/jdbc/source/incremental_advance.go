@@ -76,6 +76,9 @@ func (e *enumerator) findCursors(ctx context.Context, log *slog.Logger) (all []*
 		if err := a.noteSample(ctx); err != nil {
 			return nil, err
 		}
+		if err := a.noteTail(ctx); err != nil {
+			return nil, err
+		}
 		room -= a.next.Rows.len()
 	}
 	return all, nil
@@ -255,7 +258,11 @@ func (a *advance) repairCursor(ctx context.Context, now, horizon time.Time) erro
 
 // rewind lets the run read from an earlier value, or the whole table if that is nil.
 func (a *advance) rewind(from *storedValue) {
-	a.next = cursor{Columns: a.next.Columns, Step: step{Rewound: true, From: from}}
+	var gaps []gap
+	if from != nil { // only the whole table closes them
+		gaps = a.next.Gaps
+	}
+	a.next = cursor{Columns: a.next.Columns, Gaps: gaps, Step: step{Rewound: true, From: from}}
 	a.startAt(cursor{Value: from, Nulls: a.stored.Nulls}, false)
 }
 
@@ -265,6 +272,9 @@ func (a *advance) chooseCursor(ctx context.Context, limit int) error {
 		return err
 	}
 	if err := a.checkTies(ctx); err != nil {
+		return err
+	}
+	if err := a.checkTail(ctx); err != nil {
 		return err
 	}
 	top := a.greatest

@@ -41,6 +41,8 @@ type cursor struct {
 	Zones zoneCounts `json:"zones,omitzero"`
 	// Sample shows whether IDs were reused.
 	Sample sample `json:"sample,omitzero"`
+	// Tail shows whether rows have appeared below Value.
+	Tail tail `json:"tail,omitzero"`
 	// Step concerns only the run that has claimed this cursor.
 	Step step `json:"step,omitzero"`
 

@@ -19,6 +19,8 @@ const (
 	missedTies     gap = "ties"
 	mixedNotations gap = "notations"
 	hiddenByZone   gap = "zone"
+	replacedRows   gap = "replaced"
+	appearedBelow  gap = "appeared"
 )
 
 var startOver = advice.Define("empty the targets that only append, and %s, so that the next run copies everything",
@@ -31,6 +33,9 @@ var tellRowsApart = advice.Define("use a target that upserts, or a column with f
 var unifyNotations = advice.Define("store all times of the column in one notation, or use a target that upserts; then %s", advice.Text(startOver))
 
 var useInstants = advice.Define("use a column of instants, or a target that upserts; then %s", advice.Text(startOver))
+
+var allowLateRows = advice.Define("if rows are written with old values, set incremental_overlap and use a target that upserts; in any case, %s",
+	advice.Text(startOver))
 
 var preventReuse = advice.Define("compare the tables with seikan verify; declare the key with AUTOINCREMENT, or use a target that upserts")
 
@@ -55,6 +60,14 @@ var gaps = map[gap]report.Difference{
 	hiddenByZone: {
 		Cause:  "recent rows have appeared below the cursor, which may have followed times in the future of their zone, so they are not read",
 		Remedy: useInstants,
+	},
+	replacedRows: {
+		Cause:  "all delivered rows of a sample have changed: either they were updated, or the IDs have restarted. Those rows are not read",
+		Remedy: startOver,
+	},
+	appearedBelow: {
+		Cause:  "rows have appeared below the cursor, and are not read: they were written with old values, or the source has other data than before",
+		Remedy: allowLateRows,
 	},
 }
 

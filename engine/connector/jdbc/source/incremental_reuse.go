@@ -104,11 +104,8 @@ func (a *advance) checkReuse(ctx context.Context) error {
 	isReplaced := len(changes.changed) > 1 || (sequence.reuses && before.Rows.len() > 1) // new IDs may reach only the oldest row
 	mayHaveRestarted := changes.kept == 0 && isReplaced && !changes.lostOldest
 	switch {
-	case mayHaveRestarted && sequence.exists:
-		return a.reportReuse(ctx, before.Top, report.Difference{
-			Cause:  "all delivered rows of a sample have changed: either they were updated, or the IDs have restarted. Those rows are not read",
-			Remedy: ifRestarted,
-		})
+	case mayHaveRestarted:
+		return a.noteReplaced(ctx, before.Top, sequence)
 	case sequence.reuses && a.upserts:
 		report.LogStep(a.log, "the newest rows are read again, because their IDs may have been reused", "table", a.table.schema.Table())
 		from := changes.kept
@@ -123,6 +120,20 @@ func (a *advance) checkReuse(ctx context.Context) error {
 		})
 	}
 	return nil
+}
+
+// noteReplaced adds the gap of a table whose sampled rows have all changed, unless it no longer reaches the ID top. That is left to
+// checkRestart. A view may compute other values for the same rows.
+func (a *advance) noteReplaced(ctx context.Context, top int64, generator sequence) error {
+	reaches, err := a.exists(ctx, bounds{From: &storedValue{top}}, "")
+	if err != nil || !reaches {
+		return err
+	}
+	isStored, err := a.isStored(ctx)
+	if isStored || generator.exists {
+		a.addGap(replacedRows)
+	}
+	return err
 }
 
 // reportReuse reports a doubt, unless the table no longer reaches the ID top. That is left to checkRestart.

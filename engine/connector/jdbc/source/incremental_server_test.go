@@ -50,3 +50,18 @@ func TestEachRunReadsOnlyNewRows(t *testing.T) {
 		}
 	})
 }
+
+func TestOtherDataBelowACursorOfTimesIsReported(t *testing.T) {
+	t.Parallel()
+	eachDatabase(t, func(t *testing.T, _ string, newDatabase func() string) {
+		db := newDatabase()
+		jdbctest.Exec(t, db, "CREATE TABLE t (id int PRIMARY KEY, v timestamp NULL)",
+			"INSERT INTO t VALUES (1, '2020-01-01 10:00:00'), (2, '2020-01-02 10:00:00'), (3, '2020-01-03 10:00:00')")
+		job := &earlier{}
+		job.expect(t, db, "1 2 3", "")
+		jdbctest.Exec(t, db, "DELETE FROM t WHERE id = 1")
+		job.expect(t, db, "", "")
+		jdbctest.Exec(t, db, "UPDATE t SET v = '2020-01-02 11:00:00' WHERE id = 2")
+		job.expect(t, db, "", appeared)
+	})
+}
