@@ -88,3 +88,19 @@ sink { Jdbc { url = "jdbc:sqlite:%[2]s/shop.db", generate_sink_sql = true, table
 	run("second", "${day}", "-i", "day=tuesday") // each day may have the same rows
 	b.wantSQLite(loadedIDs, "1,1")
 }
+
+func TestP17AJobFollowsItsFolderAlthoughTheOldPathExists(t *testing.T) {
+	b := newBench(t)
+	run := func(folder string) {
+		t.Helper()
+		b.repeats(0, false, "run", b.file("job.conf", fmt.Sprintf(`env { job.name = load }
+source { LocalFile { path = "%s/%s", discovery_mode = new, file_format_type = csv, schema { fields { id = int } } } }
+sink { Jdbc { url = "jdbc:sqlite:%[1]s/shop.db", generate_sink_sql = true, table = t } }`, b.dir, folder)))
+	}
+	b.put("inbox/a.csv", "1\n")
+	run("inbox")
+	b.moveFolder("inbox", "done")
+	b.put("inbox/b.csv", "2\n")
+	run("done")
+	b.wantSQLite(loadedIDs, "1")
+}

@@ -83,3 +83,10 @@ func (all items) rename(renamed map[string]track) error {
 	}
 	return nil
 }
+
+// KeepsTargets reports whether all delivered items of a table have reached its present targets, through one source.
+func (l *List) KeepsTargets(table string) bool {
+	t := l.decisions[table].track
+	differs := func(r route) bool { return r.Variable || r.Behind || r.Unused }
+	return len(t.Pipelines) == 1 && len(t.Routes) > 0 && !t.Adopted && !slices.ContainsFunc(t.Routes, differs)
+}

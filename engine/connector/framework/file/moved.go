@@ -16,11 +16,17 @@ import (
 
 // A delivered file may come back under another name, as in the rotation of logs. Equal bytes alone do not prove that, because two
 // exports may have the same rows. The file must also have kept its time, or have a name that extends the old one. A file from
-// outside the job's present path must have moved with its folder, because other folders may have other targets.
+// outside the job's present path must have moved with its folder, unless it is known to have reached the same targets.
 
 // listedHistory is a plugin.DeliveryHistory that tells its items and their versions, after a call of Known.
 type listedHistory interface {
 	Items() iter.Seq2[string, string]
+}
+
+// targetHistory is a plugin.DeliveryHistory that knows where its items have gone.
+type targetHistory interface {
+	// KeepsTargets reports whether all delivered items of a table have reached its present targets, through one source.
+	KeepsTargets(table string) bool
 }
 
 // origin is a file whose rows the targets have, and which may have left its path.
@@ -36,6 +42,8 @@ type origin struct {
 type origins struct {
 	byContent map[content][]*origin
 	byStem    map[string][]*origin
+	// keepsTargets indicates that another path option is an edit of the job, and no other delivery.
+	keepsTargets bool
 }
 
 func (t *table) originsOf(history plugin.DeliveryHistory, all []*candidate, claimed map[string]string) origins {
@@ -48,6 +56,9 @@ func (t *table) originsOf(history plugin.DeliveryHistory, all []*candidate, clai
 		isInPlace[c.key] = !c.next.again && !c.isNew()
 	}
 	out := origins{byContent: map[content][]*origin{}, byStem: map[string][]*origin{}}
+	if targets, ok := history.(targetHistory); ok {
+		out.keepsTargets = !t.rootVaries && targets.KeepsTargets(t.schema.Table())
+	}
 	add := func(key, text string, isClaim bool) {
 		if isInPlace[key] {
 			return
@@ -57,7 +68,8 @@ func (t *table) originsOf(history plugin.DeliveryHistory, all []*candidate, clai
 		if !isOwn && !isClaim {
 			name, o.isOutside = t.pathOutside(history, key)
 		}
-		if (!isOwn && !o.isOutside) || o.size <= 0 || (isClaim && o.unchanged) {
+		isFollowed := o.isOutside || (isOwn && t.followsMoves())
+		if !isFollowed || o.size <= 0 || (isClaim && o.unchanged) {
 			return
 		}
 		o.path = name
@@ -113,9 +125,11 @@ func (all origins) namesakes(name string) (out []*origin) {
 
 // followsMoves reports whether a file has the same rows under any path, and all nodes know that.
 func (t *table) followsMoves() bool {
-	rowsDependOnPath := t.nameColumn != "" || len(t.partitions) > 0 || t.format.Name() == binaryFormat
-	return t.withdraws && !rowsDependOnPath
+	return t.followsFolders() && t.nameColumn == "" && len(t.partitions) == 0
 }
+
+// followsFolders is followsMoves for the files that have the sameEnding.
+func (t *table) followsFolders() bool { return t.withdraws && t.format.Name() != binaryFormat }
 
 // followMoves lets the candidates of a table continue the files that they were, and returns all with entries for the vacated paths.
 func (t *table) followMoves(ctx context.Context, task plugin.Task, all []*candidate, claimed map[string]string) ([]*candidate, error) {
@@ -127,7 +141,7 @@ func (t *table) followMoves(ctx context.Context, task plugin.Task, all []*candid
 			whole = append(whole, c)
 		}
 	}
-	if !t.followsMoves() || len(whole) == 0 {
+	if !t.followsFolders() || len(whole) == 0 {
 		return all, nil
 	}
 	from := t.originsOf(task.History, all, claimed)
@@ -164,7 +178,9 @@ func (t *table) findOrigin(ctx context.Context, c *candidate, from origins) (*or
 		if o.key == c.key || ((isAlike || mayBeNextPeriod) && !isProvable) {
 			continue
 		}
-		if o.isOutside && !t.movedWithFolder(ctx, o.path, c.file) {
+		_, hasItsEnding := t.sameEnding(o.path, c.file)
+		isSameFile := o.isOutside && from.keepsTargets && hasItsEnding && hasItsTime
+		if o.isOutside && !isSameFile && !t.movedWithFolder(ctx, o.path, c.file) {
 			continue
 		}
 		next, err := t.continuation(ctx, o, c)
@@ -188,7 +204,7 @@ func (t *table) findOrigin(ctx context.Context, c *candidate, from origins) (*or
 			c.next.partial = o.partial && next.unchanged
 			return o, nil
 		}
-		isAlike = isAlike || hasLeft
+		isAlike = isAlike || hasLeft || (isSameFile && isProvable)
 	}
 	c.next.repeats = isAlike
 	return nil, nil
@@ -200,10 +216,21 @@ func (o *origin) isProvedByTime() bool { return o.isOutside && !o.hasRoundTime()
 // hasRoundTime reports whether other files may well have the same time, as in archives and images.
 func (o *origin) hasRoundTime() bool { return o.modified%int64(time.Second) == 0 }
 
-// movedWithFolder reports whether an earlier path has the relative path of a file, in a folder that is known to be gone.
+// sameEnding reports whether an earlier path has the relative path and the partition values of a file, and returns its folder.
+func (t *table) sameEnding(earlier string, f Info) (folder string, ok bool) {
+	for _, key := range t.partitions {
+		before, _ := partitionValue(earlier, key)
+		if now, _ := partitionValue(f.Path, key); now != before {
+			return "", false
+		}
+	}
+	return strings.CutSuffix(earlier, "/"+relative(t.root, f.Path))
+}
+
+// movedWithFolder reports whether an earlier path has the sameEnding as a file, in a folder that is known to be gone.
 func (t *table) movedWithFolder(ctx context.Context, earlier string, f Info) bool {
-	folder, hasSameName := strings.CutSuffix(earlier, "/"+relative(t.root, f.Path))
-	return hasSameName && folder != "" && t.isGone(ctx, folder)
+	folder, hasSameEnding := t.sameEnding(earlier, f)
+	return hasSameEnding && folder != "" && t.isGone(ctx, folder)
 }
 
 func (t *table) isGone(ctx context.Context, name string) bool {

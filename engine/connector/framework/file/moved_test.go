@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -273,4 +274,50 @@ func TestAFileWithoutADigestMovesWithItsFolderByItsTime(t *testing.T) {
 		i.expect(c.rows)
 		i.expectCodes(c.codes...)
 	}
+}
+
+func TestTheFilesOfAMovedFolderKeepTheirPathColumns(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ options, from, to, first, again string }{
+		{"file_name_column = file", "old", "new", "1|a|a", ""},
+		{"", "old/day=1", "new/day=1", "1|a|1", ""},
+		{"", "day=1", "day=2", "1|a|1", "1|a|2"},
+	} {
+		i := newInbox(t, asCSV+c.options)
+		root := i.dir
+		i.dir = filepath.Join(root, c.from)
+		i.must(os.MkdirAll(i.dir, 0o755))
+		i.send("1,a\n")
+		i.expect(c.first)
+		from, _, _ := strings.Cut(c.from, "/")
+		to, _, _ := strings.Cut(c.to, "/")
+		i.must(os.Rename(filepath.Join(root, from), filepath.Join(root, to)))
+		i.dir = filepath.Join(root, c.to)
+		i.expect(c.again)
+		i.expect("")
+		i.expectCodes()
+	}
+}
+
+func TestTheFilesOfAMovedFolderAreKnownAlthoughItsOldPathExists(t *testing.T) {
+	t.Parallel()
+	i := newInbox(t, asCSV)
+	i.HasFixedTargets = true
+	i.send("1,a\n")
+	i.expect("1|a")
+	old, moved := i.dir, filepath.Join(t.TempDir(), "moved")
+	i.must(os.Rename(old, moved))
+	i.must(os.Mkdir(old, 0o755))
+	i.send("2,b\n")
+	i.dir = moved
+	i.expect("")
+	i.dir = old
+	i.expect("2|b")
+	i.expectCodes()
+
+	// A copy with the same time may be meant as another delivery.
+	i.dir = t.TempDir()
+	i.must(os.Link(filepath.Join(old, "a"), filepath.Join(i.dir, "a")))
+	i.expect("2|b")
+	i.expectCodes(report.RowsRepeated)
 }

@@ -45,7 +45,7 @@ func (t *table) moveOf(ctx context.Context, o origin, f Info, known feed.Move) (
 		return feed.NotMoved, nil
 	}
 	hasItsTime := o.hasSizeAndTime(f)
-	isFollowed := t.followsMoves() && t.movedWithFolder(ctx, o.path, f)
+	isFollowed := t.followsFolders() && t.movedWithFolder(ctx, o.path, f)
 	switch {
 	case hasItsTime && isFollowed:
 		return feed.FolderMoved, nil

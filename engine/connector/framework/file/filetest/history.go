@@ -14,7 +14,13 @@ import (
 )
 
 // History is a plugin.DeliveryHistory in memory.
-type History struct{ Delivered, Reserved map[string]string }
+type History struct {
+	Delivered, Reserved map[string]string
+	HasFixedTargets     bool // the result of KeepsTargets
+}
+
+// KeepsTargets reports whether all delivered items of a table have reached its present targets.
+func (h *History) KeepsTargets(string) bool { return h.HasFixedTargets }
 
 // Scope implements plugin.DeliveryHistory.
 func (*History) Scope(string) string { return "" }
