@@ -65,3 +65,21 @@ sink { Jdbc { url = "jdbc:sqlite:out.db", table = t, generate_sink_sql = true, p
 		})
 	}
 }
+
+func TestAnOlderPeriodOfAHistoryTableSaysThatItMayReplaceNewerRows(t *testing.T) {
+	day := func(n int) string { return time.Now().UTC().AddDate(0, 0, n-4).Format(time.DateOnly) }
+	h := newHunt(t)
+	node := h.startNode()
+	h.execute("in.db", fmt.Sprintf("CREATE TABLE history (id INT, total INT, day TEXT); INSERT INTO history VALUES (1, 1, '%s'), (1, 2, '%s')", day(1), day(2)))
+	h.file("j.conf", `env { job.name = j }
+source { Jdbc { url = "jdbc:sqlite:in.db", query = "SELECT id, total FROM history WHERE day = '${run_date}'" } }
+sink { Jdbc { url = "jdbc:sqlite:out.db", table = t, generate_sink_sql = true, primary_keys = [id] } }`)
+	h.output(0, "job", "save", "j.conf", "--schedule", "@daily")
+	h.output(0, "job", "pause", "j")
+	h.output(0, "job", "backfill", "j", "--from", day(1), "--to", day(2))
+	h.ended(node, 2)
+	h.shows(node, `j.*finished`, "job", "backfill", "j")
+	h.output(0, "job", "backfill", "j", "--from", day(1), "--to", day(1))
+	h.ended(node, 3)
+	h.shows(node, "found 1", "sql", "-c", "SELECT 'found ' || count(*) FROM report_differences WHERE cause LIKE '%older period%'")
+}

@@ -16,6 +16,7 @@ type ResolvedSource struct {
 	WitnessSource    WitnessSource
 	VersionedSource  VersionedSource
 	KeyedSource      KeyedSource
+	HistorySource    HistorySource
 	ListedSource     ListedSource
 	Qualifier        Qualifier
 	TableNamer       TableNamer
@@ -54,6 +55,7 @@ func ResolveSource(s Source) ResolvedSource {
 	out.WitnessSource, _ = s.(WitnessSource)
 	out.VersionedSource, _ = s.(VersionedSource)
 	out.KeyedSource, _ = s.(KeyedSource)
+	out.HistorySource, _ = s.(HistorySource)
 	out.ListedSource, _ = s.(ListedSource)
 	out.Qualifier, _ = s.(Qualifier)
 	out.TableNamer, _ = s.(TableNamer)

@@ -1,5 +1,7 @@
 package plugin
 
+import "context"
+
 // Key is the key that the plan has derived for the rows of a table, from their source and through all transforms.
 // Package engine/plugin/keys decides whether a sink uses it.
 type Key struct {
@@ -32,6 +34,13 @@ type KeyedSource interface {
 	// UniqueKey returns columns of a table that are never null, and in which no two rows agree, or nil. They are its
 	// primary key if it has one. For a query, they may be a key that the schema does not declare. It does not connect.
 	UniqueKey(table string) []string
+}
+
+// HistorySource is a Source whose rows may be several versions of the same thing, as those of a topic or a history table are.
+type HistorySource interface {
+	// HasVersions reports whether a run can read rows of a table that others, with the same values in some columns, have
+	// superseded. columns is nil if they are not known. It may read all data behind the table, also beyond its filter.
+	HasVersions(ctx context.Context, table string, columns []string) (bool, error)
 }
 
 // ColumnCopier is a Transform that knows which of its columns are unchanged input columns. A key follows them through a

@@ -125,6 +125,15 @@ func (s *source) Traits() plugin.SourceTraits {
 		HasCascades: slices.ContainsFunc(s.tables, func(t *table) bool { return t.hasSchemas })}
 }
 
+var _ plugin.HistorySource = (*source)(nil)
+
+// HasVersions implements plugin.HistorySource. A run that begins at a position and reads to the end gets the newest messages.
+func (s *source) HasVersions(_ context.Context, name string, _ []string) (bool, error) {
+	return slices.ContainsFunc(s.tables, func(t *table) bool {
+		return t.schema.Table() == name && (t.start.until != 0 || t.start.mode == earliest)
+	}), nil
+}
+
 // Locate implements plugin.Locator. The offset is exact if no message before the row has been compacted away.
 func (s *source) Locate(_ context.Context, split plugin.Split, skip int64) (string, error) {
 	p, err := partitionOf(split)

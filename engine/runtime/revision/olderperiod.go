@@ -14,8 +14,8 @@ import (
 	"seikan/engine/record"
 )
 
-// The files of a period keep the values of their time, unlike the rows of a database. So a run that upserts them after a later period
-// may put old values in place of new ones.
+// Files, messages and the rows of a history table keep the values of their time, unlike other rows of a database. So a run that upserts
+// them after a later period may put old values in place of new ones.
 
 // olderPeriod describes a run that follows one of a later period.
 type olderPeriod struct {
@@ -55,16 +55,48 @@ func (r *Revision) beginOlderPeriod(ctx context.Context) error {
 		return err
 	}
 	r.older = olderPeriod{later: later, before: map[plan.Target]int64{}}
-	for _, at := range targets {
-		r.older.before[at] = r.countRows(ctx, at)
+	for _, shared := range targets {
+		if r.readsFiles() || r.hasVersions(ctx, shared) {
+			r.older.before[shared.at] = r.countRows(ctx, shared.at)
+		}
 	}
 	return nil
 }
 
-// targetsSharedByPeriods returns the targets in which the files of different periods may replace each other's rows.
-func (r *Revision) targetsSharedByPeriods(ctx context.Context) (targets []plan.Target) {
+// sharedTarget is a target that the runs of all periods upsert.
+type sharedTarget struct {
+	at     plan.Target
+	source string   // the name of its table there
+	key    []string // change.Route.KeyColumns
+}
+
+func (r *Revision) readsFiles() bool {
+	return r.cfg.Pipeline.Source.Factory.Spec.Find("discovery_mode") != nil
+}
+
+// hasVersions reports whether the source is known to have older rows with the key of a target.
+func (r *Revision) hasVersions(ctx context.Context, shared sharedTarget) bool {
 	p := r.cfg.Pipeline
-	if p.Source == nil || p.Source.Factory.Spec.Find("discovery_mode") == nil || !r.cfg.Plan.RowsVary() {
+	var columns []string
+	if derivation := p.Sinks[shared.at.Sink].Tables[shared.at.Table].Derivation; derivation != nil {
+		for _, column := range shared.key {
+			columns = append(columns, derivation.CopyOf(column))
+		}
+	}
+	if slices.Contains(columns, "") {
+		columns = nil
+	}
+	has, err := p.Source.HistorySource.HasVersions(ctx, shared.source, columns)
+	if err != nil {
+		r.cfg.Task.Log.Debug("the source does not tell whether it has older versions of its rows", "error", err)
+	}
+	return has
+}
+
+// targetsSharedByPeriods returns the targets in which the rows of different periods may replace each other.
+func (r *Revision) targetsSharedByPeriods(ctx context.Context) (targets []sharedTarget) {
+	p := r.cfg.Pipeline
+	if p.Source == nil || (!r.readsFiles() && p.Source.HistorySource == nil) || !r.cfg.Plan.RowsVary() {
 		return nil
 	}
 	for _, t := range r.after.Tables {
@@ -75,7 +107,7 @@ func (r *Revision) targetsSharedByPeriods(ctx context.Context) (targets []plan.T
 				return c.Type.Kind.Temporal() && slices.Contains(route.KeyColumns, c.Name)
 			})
 			if route.Overwrites && !route.Variable && !hasDatedKey && !replacesRows(ctx, table) {
-				targets = append(targets, at)
+				targets = append(targets, sharedTarget{at: at, source: t.Name, key: route.KeyColumns})
 			}
 		}
 	}
@@ -161,7 +193,7 @@ func (r *Revision) finishOlderPeriod(ctx context.Context) {
 		r.account.Unenforced.Report(r.cfg.Task.Log, report.Difference{
 			Code:    report.ValuesChanged,
 			Table:   table,
-			Cause:   "the files of an older period were upserted after those of a later one, so their values may have replaced newer ones",
+			Cause:   "the rows of an older period were upserted after those of a later one, so their values may have replaced newer ones",
 			Remedy:  "run the later periods again in their order, as a backfill up to today does",
 			Example: "job " + r.older.later,
 		})
