@@ -43,6 +43,8 @@ type EarlierRuns struct {
 	// Saved returns the state of a pipeline's enumerator in the checkpoint from which the job continues, or nil if
 	// there is none. Saved is nil while a file is only checked.
 	Saved func(ctx context.Context, pipeline int) (*State, error)
+	// LastSaved is Saved for the run whose targets are compared or repaired. It is nil in any other plan.
+	LastSaved func(ctx context.Context, pipeline int) (*State, error)
 	// HandedOver has an element for each source that SeaTunnel has begun to read, and is nil for other jobs. The elements are nil
 	// in the plan that checks the savepoint. See Job.HandedPosition.
 	HandedOver []json.RawMessage

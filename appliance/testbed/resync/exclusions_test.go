@@ -3,9 +3,12 @@
 package resync
 
 import (
+	"path/filepath"
 	"testing"
 
 	"seikan/appliance/testbed"
+	"seikan/db/state/statetest"
+	"seikan/engine/foundation/notekey"
 )
 
 const (
@@ -42,13 +45,34 @@ func TestANewRunExcludesARenamedColumn(t *testing.T) {
 		resubmit("DELETE FROM accounts WHERE id > 1")
 		j.has(accountsInTarget, "1 30 7")
 
-		j.stop()
+		j.stop("--savepoint")
 		j.target.run("ALTER TABLE accounts ADD word text")
-		j.seikan("verify", j.file(), "--wait", "0s")
-		j.target.run("DELETE FROM accounts")
-		j.seikan("verify", j.file(), "--wait", "0s", "--repair", "--yes")
-		j.has(accountsInTarget, "1 30 7 NULL")
+		repairs := func() {
+			j.seikan("verify", j.file(), "--wait", "0s")
+			j.target.run("DELETE FROM accounts")
+			j.seikan("verify", j.file(), "--wait", "0s", "--repair", "--yes")
+			j.has(accountsInTarget, "1 30 7 NULL")
+		}
+		repairs()
+		j.forgetExclusionNotes()
+		repairs()
 	})
+}
+
+// forgetExclusionNotes leaves the renamed columns only in the checkpoints, as release 0.5.0 does.
+func (j *job) forgetExclusionNotes() {
+	j.t.Helper()
+	jobs := statetest.Open(j.t, filepath.Join(j.dir, "local.db"))
+	none := map[string]string{}
+	for run, err := range jobs.EachRun(j.t.Context(), "resync", "") {
+		if err != nil {
+			j.t.Fatal(err)
+		}
+		none[run.ID] = ""
+	}
+	if err := jobs.SetNotesOf(j.t.Context(), notekey.ExcludedColumns(1), none); err != nil {
+		j.t.Fatal(err)
+	}
 }
 
 func TestANewSnapshotExcludesARenamedColumn(t *testing.T) {

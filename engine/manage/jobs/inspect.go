@@ -19,6 +19,7 @@ import (
 	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/rejected"
 )
 
@@ -77,6 +78,7 @@ func (s *Service) Inspect(ctx context.Context, subject Subject) (*Inspection, er
 		return nil, err
 	}
 	if j, invalid := submit.FromFile(submit.Request{Path: subject.Path}, subject.File); invalid == nil { // otherwise the plan fails
+		common.LastSaved = s.lastSaved(subject.Run, j.Identity())
 		last, err := s.lastCompatibility(ctx, j.Identity(), common.Compatibility)
 		if err != nil {
 			return nil, err
@@ -121,6 +123,29 @@ func (s *Service) notesOf(ctx context.Context, subject Subject) (_ plugin.Notes,
 	}
 	notes.Name, notes.File = j.Identity().Name, j.Identity().File
 	return readOnlyNotes{notes}, nil
+}
+
+// lastSaved returns plugin.Job.LastSaved for a run or, if that has no ID, for the last run of a job. A checkpoint that is damaged or gone
+// counts as none.
+func (s *Service) lastSaved(run state.Job, same submit.Identity) func(context.Context, int) (*plugin.State, error) {
+	if s.State == nil {
+		return nil
+	}
+	return func(ctx context.Context, pipeline int) (*plugin.State, error) {
+		jobID := run.ID
+		if jobID == "" {
+			last, found, err := s.State.LastRun(ctx, same.Name, same.File, state.EffectiveRuns)
+			if !found {
+				return nil, err
+			}
+			jobID = last.ID
+		}
+		saved, err := checkpoint.EnumeratorStates(s.State, s.Blobs, jobID, s.Host.ExistingHashKey)(ctx, pipeline)
+		if errors.Is(err, checkpoint.ErrDamaged) {
+			return nil, nil
+		}
+		return saved, err
+	}
 }
 
 // InspectRun is Inspect for a client of a node. The error is a state.ErrConflict without secrets if the run cannot be planned here.

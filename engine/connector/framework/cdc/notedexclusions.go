@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/release"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
@@ -87,6 +88,15 @@ func (k *knownOrigins) load(ctx context.Context, job plugin.Job) error {
 		return err
 	}
 	k.earlier, err = readExclusionsNote(ctx, job.JobNotes, job.Pipeline)
+	if err != nil || len(k.earlier) > 0 {
+		return err
+	}
+	job.Saved = job.LastSaved // releases before 0.6.0 have written no note
+	saved, err = SavedTables(ctx, job)
+	maps.Copy(k.earlier, byName(saved))
+	if hadOtherSource := retry.IsPermanent(err); hadOtherSource {
+		return nil
+	}
 	return err
 }
 
