@@ -138,7 +138,7 @@ func (c *cluster) removeTwice(addr string) {
 		query.Env = append(query.Env, "SEIKAN_STATE_DIR=") // the history of the node, not that of local jobs
 		return strings.Contains(c.finish(query).out, "node_offline")
 	})
-	c.run("cluster", "remove", addr).check(c.t, 0, []string{"removed"}, nil)
+	c.run("cluster", "remove", addr).check(c.t, 0, []string{"removed"}, []string{"still has the cluster key", "seikan cluster key add"})
 	wait.For(c.t, "cluster remove says that the node was already removed", func() bool {
 		r := c.run("cluster", "remove", addr)
 		return r.code == 5 && strings.Contains(r.err, "it was already removed at ")

@@ -41,16 +41,23 @@ func remove(ctx context.Context, t *terminal.Terminal, p connect.Target, name st
 
 func printNodeRemoval(t *terminal.Terminal, output, name string, r api.Removal) error {
 	if !r.Revoked {
-		return terminal.PrintResult(t, output, "node "+name+" removed")
+		err := terminal.PrintResult(t, output, "node "+name+" removed")
+		fmt.Fprintln(t.Err, `That host still has the cluster key, which gives admin rights. If others may use the host or read its disk,
+delete it from the member list of every node, and replace the key:`+keyRotation+changePasswords)
+		return err
 	}
 	return terminal.PrintResult(t, output, "node "+name+` removed, and its certificate revoked
-That host knew the cluster key and the key of the authority. If others may read its disk, replace both, in this order:
+That host knew the cluster key and the key of the authority. If others may read its disk, replace both, in this order:`+keyRotation+`
+  seikan cluster authority replace`+changePasswords)
+}
+
+const (
+	keyRotation = `
   seikan cluster key add                       # then copy the key file to every node
   seikan cluster key reseal
-  seikan cluster key retire --delete-backups   # then copy the key file again, and keep it for a restore
-  seikan cluster authority replace
-Then change the passwords that jobs and connections use.`)
-}
+  seikan cluster key retire --delete-backups   # then copy the key file again, and keep it for a restore`
+	changePasswords = "\nThen change the passwords that jobs and connections use."
+)
 
 // retireRemoved tells the cluster that a node which the master has removed will not return, so that jobs stop waiting for its files.
 // It returns notFound, the error of connect.FindNode, unless there was a certificate to revoke.
