@@ -41,7 +41,10 @@ type InitialState struct {
 	From  string    `json:"from"` // name of the backup; empty: none
 	Taken time.Time `json:"taken"`
 	By    string    `json:"by"` // byCommand or byNode; empty: an earlier version did not record it
-	file  string    `json:"-"`
+	// Revoked is what a newer backup no longer grants.
+	Revoked state.Revocations `json:"revoked,omitzero"`
+
+	file string
 }
 
 // Who prepared a backup for a new cluster. Only the command is an administrator's decision, which forms a
@@ -95,7 +98,7 @@ func (b *Bootstrap) found(ctx context.Context, d member.Decision, planned int, f
 		if p.From == "" {
 			err = jobs.BeginIncarnation(ctx, id)
 		} else if err = checkpoint.Recover(ctx, jobs, b.Blobs, id, p.From, b.Log); err == nil {
-			err = b.keyOfInitialState(ctx, jobs)
+			err = errors.Join(b.restoreAccess(ctx, jobs, p), b.keyOfInitialState(ctx, jobs))
 		}
 		if err == nil {
 			err = b.Authority.establish(ctx, jobs)
@@ -162,7 +165,7 @@ func (b *Bootstrap) newestBackup(ctx context.Context) (InitialState, error) {
 	for _, passed := range i.Skipped {
 		b.Log.Error("A BACKUP IS DAMAGED, or cannot be read: the one before it is restored", "error", passed)
 	}
-	return stage(ctx, b.Config, b.Backups, i, b.Keys.ForBackups(), byNode)
+	return stage(ctx, b.Config, b.Backups, i, b.Keys.ForBackups(), InitialState{By: byNode})
 }
 
 // StoppedNode is a stopped node without a cluster. It cannot be started until Close.
@@ -210,9 +213,9 @@ func LockStopped(cfg *config.Config) (held *StoppedNode, err error) {
 }
 
 // BeginWith prepares a backup from which the node forms a cluster when it starts. The backup may come from a
-// cluster with another name.
-func (v *StoppedNode) BeginWith(ctx context.Context, store storage.Store, i backup.Info, key []byte) error {
-	if _, err := stage(ctx, v.cfg, store, i, key, byCommand); err != nil {
+// cluster with another name. revoked comes from CompareAccess.
+func (v *StoppedNode) BeginWith(ctx context.Context, store storage.Store, i backup.Info, key []byte, revoked state.Revocations) error {
+	if _, err := stage(ctx, v.cfg, store, i, key, InitialState{By: byCommand, Revoked: revoked}); err != nil {
 		return fmt.Errorf("prepare the restore of backup %s: %w", i.Name, err)
 	}
 	return nil
@@ -242,10 +245,11 @@ func Lock(path string, flags int) (*os.File, error) {
 	return f, nil
 }
 
-// stage downloads a backup to where the node looks for it when it forms a cluster.
-func stage(ctx context.Context, cfg *config.Config, store storage.Store, i backup.Info, key []byte, by string) (InitialState, error) {
+// stage downloads a backup to where the node looks for it when it forms a cluster, and completes p.
+func stage(ctx context.Context, cfg *config.Config, store storage.Store, i backup.Info, key []byte, p InitialState) (InitialState, error) {
 	dir := filepath.Join(cfg.StateDir, pastDir)
-	p := InitialState{From: i.Name, Taken: i.Taken, By: by, file: filepath.Join(dir, pastFile)}
+	p.From, p.Taken = i.Name, i.Taken
+	p.file = filepath.Join(dir, pastFile)
 	if err := os.RemoveAll(dir); err != nil {
 		return InitialState{}, err
 	}

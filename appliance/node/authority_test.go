@@ -413,7 +413,7 @@ func TestARestoreWithoutTheKeyOfTheAuthorityCreatesAnother(t *testing.T) {
 	c := newUnstarted(t, 1)
 	stopped, err := cluster.LockStopped(&config.Config{StateDir: filepath.Dir(string(c.tlsFolder(0)))})
 	noError(t, err)
-	noError(t, errors.Join(stopped.BeginWith(t.Context(), backups, newest, key), stopped.Close()))
+	noError(t, errors.Join(stopped.BeginWith(t.Context(), backups, newest, key, state.Revocations{}), stopped.Close()))
 	c.start(0)
 	c.waitReady(1)
 	noError(t, verifyAsBrowser(c.nodes[0].Addr(), openedAuthority(t, c.nodes[0])))

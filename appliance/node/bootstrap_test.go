@@ -18,6 +18,7 @@ import (
 	"seikan/appliance/config"
 	"seikan/appliance/mux"
 	"seikan/db/backup"
+	"seikan/db/state"
 	"seikan/engine/manage/submit"
 	"seikan/storage"
 )
@@ -337,7 +338,7 @@ func TestARestoreIsPreparedForANodeWithoutACluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(v.BeginWith(t.Context(), l.backups, i, key), v.Close()); err != nil {
+	if err := errors.Join(v.BeginWith(t.Context(), l.backups, i, key, state.Revocations{}), v.Close()); err != nil {
 		t.Fatal(err)
 	}
 	if disk, err := cluster.ReadMembership(other.stateDir()); err != nil || !assemble(&core{Env: &cluster.Env{Config: &cfg2, Disk: disk}}).bootstrap.Staged() {

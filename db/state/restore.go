@@ -23,7 +23,8 @@ const afterRestore = 1_000_000
 // cluster and increases its epoch and the attempt and checkpoint numbers of its jobs, so that
 // numbers assigned after the backup are not reused. They exceed those in the backup, those that
 // were found, and the Unix time in seconds, so that restoring a backup twice does not assign the
-// same numbers. It also sets Coverage.Restored. Calling it again for the same incarnation changes nothing.
+// same numbers. It also sets Coverage.Restored, and ends all sessions and invitations, which may
+// have ended after the backup. Calling it again for the same incarnation changes nothing.
 func (j *Jobs) AfterRestore(ctx context.Context, r RestoredState) error {
 	return j.do(ctx, "begin a new incarnation after a restore", func() ([]db.Statement, error) {
 		rows, err := j.query(ctx, "SELECT count(*) FROM incarnation WHERE id = ?", r.Incarnation)
@@ -48,6 +49,8 @@ func (j *Jobs) AfterRestore(ctx context.Context, r RestoredState) error {
 				more, attempt, more, checkpoint),
 			db.S(`UPDATE schedule SET version = version + 1, origin = json_set(COALESCE(NULLIF(origin, ''), '{}'),
 				'$.coverage.restored', ?, '$.coverage.unchecked', json('true')) WHERE NOT continuous`, now.Unix()),
+			db.S("DELETE FROM session"),
+			db.S("UPDATE user SET version = max(version + ?, ?)", more, now.Unix()), // an invitation is valid for one version
 		}, nil
 	})
 }

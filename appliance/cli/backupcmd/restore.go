@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -29,6 +30,7 @@ func RestoreCommand(t *terminal.Terminal) *cobra.Command {
 			"with empty disks and have a map-store restores itself without this command.\n\n" +
 			"Stop the cluster that made the backup first, or its jobs run twice. If it is still running, restore notices that within seconds\n" +
 			"and refuses.\n\n" +
+			"Users, API tokens, passwords, roles and certificates that the newest backup no longer has stay revoked, and all sessions end.\n\n" +
 			"With --to the state is only written to a file, an SQLite database.",
 		Example: "  seikan backup restore --from s3a://bucket/imap --cluster orders\n" +
 			"  seikan backup restore --from file:///mnt/imap --as-of \"2024-01-31 12:00:00\" --to state.db",
@@ -104,9 +106,14 @@ func restoreState(ctx context.Context, t *terminal.Terminal, o openedBackups, as
 			i.Taken.Local().Format(terminal.TimeLayout))
 	}
 	if to == "" {
-		if err := stopped.BeginWith(ctx, o.store, i, o.key); err != nil {
+		access, err := stopped.CompareAccess(ctx, o.store, i, o.key, selector)
+		if err != nil {
 			return err
 		}
+		if err := stopped.BeginWith(ctx, o.store, i, o.key, access.Revoked); err != nil {
+			return err
+		}
+		printAccess(t, access)
 	} else if err := backup.RestoreFile(ctx, o.store, i, o.key, to); err != nil {
 		return err
 	}
@@ -125,4 +132,18 @@ func restoreState(ctx context.Context, t *terminal.Terminal, o openedBackups, as
 	}
 	fmt.Fprintf(t.Out, "the node with state directory %s is prepared to form cluster %s with %s\nstart it first; the other nodes join it\n", o.cfg.StateDir, o.cfg.ClusterName, state)
 	return nil
+}
+
+func printAccess(t *terminal.Terminal, a cluster.RestoredAccess) {
+	const separator = "\n  "
+	if a.Unread != nil {
+		fmt.Fprintf(t.Err, "warning: the restore undoes later revocations, because the newest backup cannot be read: %v\n", a.Unread)
+	}
+	if revoked := a.Revocations(); revoked != nil {
+		fmt.Fprintln(t.Err, "note: these stay revoked, because the newest backup no longer has them:"+separator+strings.Join(revoked, separator))
+	}
+	if admitted := a.Admitted(); admitted != nil {
+		fmt.Fprintf(t.Err, "note: the restored cluster admits these; repeat any revocation that came after %s:%s\n",
+			a.AsOf.Local().Format(terminal.TimeLayout), separator+strings.Join(admitted, separator))
+	}
 }

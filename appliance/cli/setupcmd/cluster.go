@@ -244,7 +244,8 @@ func (n ownNode) testFirst(ctx context.Context, now *config.Config, changes []se
 		return "", fmt.Errorf("%s has the backups of a cluster, but this node has a state of its own: to keep the state, choose another --namespace; "+
 			"to restore the backup, first %s", n.cfg.MapStore.Storage, n.howToClear(n.cfg.StateDir))
 	}
-	return "Restored the cluster from its backup of " + found.Backup.Local().Format(terminal.TimeLayout) + ".", nil
+	return "Restored the cluster from its backup of " + found.Backup.Local().Format(terminal.TimeLayout) + ".\n" +
+		"If you have revoked users or API tokens since then, revoke them again.", nil
 }
 
 // makeDirectories creates the directories of local storages for the node's user.
