@@ -92,3 +92,42 @@ sink { Jdbc { url = "jdbc:sqlite:%[2]s/%[4]s", table = people, generate_sink_sql
 	isSilent("run", masked)
 	isSilent("run", job("masked", "in.db", "out.db", ""))
 }
+
+func TestComputedColumnsDoNotOverwriteMaskedValues(t *testing.T) {
+	h := newHunt(t)
+	h.execute("in.db", peopleWithMail)
+	run := func(name, columns, transform string) []string {
+		h.file(name+".conf", fmt.Sprintf(`env { job.name = %s }
+source { Jdbc { url = "jdbc:sqlite:%[2]s/in.db", table_path = people, plugin_output = a } }
+transform { Sql { query = "select id, %[3]s from dual", plugin_input = a, plugin_output = b }
+  %[4]s, plugin_input = b, plugin_output = c } }
+sink { Jdbc { url = "jdbc:sqlite:%[2]s/out.db", table = people, generate_sink_sql = true, plugin_input = c } }`, name, h.dir, columns, transform))
+		return []string{"run", name + ".conf"}
+	}
+	const computed, all = "lower(email) as email, upper(email) as contact", `Sql { query = "select * from dual"`
+	h.output(0, run("masked", computed, "Mask { columns { email = hash, contact = hash }")...)
+
+	h.says(1, wouldExpose, run("same", "lower(email) as email", all)...)
+	h.says(1, `masks \S*contact in the target`, run("renamed", "trim(email) as contact", all)...)
+	h.output(0, run("constant", "'none' as email", all)...)
+	h.output(0, run("encrypted", "email", `FieldEncrypt { fields = [email], key = "base64:MDEyMzQ1Njc4OWFiY2RlZg=="`)...)
+	h.expect("out.db", clearMails+" OR contact LIKE '%@%'", "0")
+}
+
+func TestATableKeepsItsMasksForOtherInstallations(t *testing.T) {
+	h := newHunt(t)
+	h.execute("in.db", peopleWithMail)
+	h.file("people.csv", "id,email\n1,one@example.com\n")
+	elsewhere := func(source string, flags ...string) []string {
+		h.env = []string{"SEIKAN_STATE_DIR=" + t.TempDir()}
+		return append([]string{"copy", source, "sqlite:out.db/people", "--key", "id"}, flags...)
+	}
+	for _, source := range []string{"sqlite:in.db/people", "people.csv"} {
+		h.output(0, elsewhere(source, "--mask", "email")...)
+		h.output(0, elsewhere(source, "--mask", "email")...)
+		h.says(1, wouldExpose, elsewhere(source)...)
+		h.expect("out.db", clearMails, "0")
+		h.output(0, elsewhere(source, "--yes")...)
+		h.output(0, elsewhere(source)...)
+	}
+}

@@ -22,6 +22,7 @@ type lineage struct {
 	shared  map[Target]bool       // it has more than one origin
 	masked  map[string]bool       // by table of the source: a mask applies to its rows
 	omitted map[string][]string   // by table of the source: the columns that a transform leaves out
+	opaque  map[string][]string   // by table of the source: see opaqueColumns
 	merges  int                   // the first vertex, counting sinks too, that merges tables; 0 if there is none
 }
 
@@ -35,6 +36,7 @@ func trace(p *Pipeline) *lineage {
 	l := &lineage{origins: []map[string][]string{{}}, targets: map[string][]Target{}, shared: map[Target]bool{}}
 	l.masked = map[string]bool{}
 	l.omitted = map[string][]string{}
+	l.opaque = map[string][]string{}
 	for _, t := range p.Source.Tables {
 		l.origins[0][t.Table()] = []string{t.Table()}
 	}
@@ -49,6 +51,7 @@ func trace(p *Pipeline) *lineage {
 			from := joinLeaving(l.origins, t.Inputs, table.Input.Table(), len(t.Tables) == 1)
 			for _, origin := range from {
 				l.masked[origin] = l.masked[origin] || len(table.masks) > 0
+				l.opaque[origin] = append(l.opaque[origin], table.opaque...)
 				if t.Factory.PicksColumns && table.Options != nil {
 					l.omitted[origin] = append(l.omitted[origin], table.omitted()...)
 				}

@@ -3,12 +3,13 @@ package plan
 import (
 	"slices"
 
+	"seikan/engine/jobfile/change"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
-// ColumnsAt returns the columns of a source's table that reach a target with a mask, and those that reach it with their own
-// values. A column that is left out or computed in another way is in neither list.
+// ColumnsAt returns the columns that reach a target from a source's table with a mask, and those that reach it in clear. A column is
+// listed under its name in the target and, unless it is computed, under that in the source. Opaque columns are in neither list.
 func (p *Pipeline) ColumnsAt(source *record.Schema, at Target) (masked, inClear []string) {
 	sink := p.Sinks[at.Sink]
 	table := sink.Tables[at.Table]
@@ -25,5 +26,32 @@ func (p *Pipeline) ColumnsAt(source *record.Schema, at Target) (masked, inClear 
 			inClear = append(inClear, c.Name)
 		}
 	}
-	return masked, inClear
+	opaque := p.traced().opaque[source.Table()]
+	for _, name := range table.Schema.Names() {
+		switch {
+		case slices.Contains(masked, name):
+		case slices.Contains(hidden, name):
+			masked = append(masked, name)
+		case !slices.Contains(inClear, name) && !slices.Contains(opaque, name):
+			inClear = append(inClear, name)
+		}
+	}
+	return masked, slices.DeleteFunc(inClear, func(name string) bool { return slices.Contains(masked, name) })
+}
+
+// opaqueColumns returns the columns of the output that show no value of the input, because they are encrypted or made from no column.
+func (t TransformTable) opaqueColumns(f *plugin.TransformFactory, opened plugin.ResolvedTransform) (names []string) {
+	if len(t.Outputs) == 0 {
+		return nil
+	}
+	output := t.Outputs[0]
+	for i, c := range output.Columns {
+		if t.copiedFrom(output, i) >= 0 {
+			continue
+		}
+		if f.Defines == change.Masks || len(derivedFrom(opened, t.Input, output, i)) == 0 {
+			names = append(names, c.Name)
+		}
+	}
+	return names
 }

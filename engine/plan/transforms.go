@@ -40,6 +40,7 @@ type TransformTable struct {
 	copies  []int   // see copiedColumns
 	demand  *demand // see ownDemand
 	masks   []plugin.Mask
+	opaque  []string // see opaqueColumns
 }
 
 // Output returns the schemas of the tables that leave the transform.
@@ -259,6 +260,7 @@ func (b *builder) transformTable(tn *TransformNode, in *record.Schema, o *option
 		out.filters = f.FilterColumns() != nil
 	}
 	out.masks = masksOf(t)
+	out.opaque = out.opaqueColumns(tn.Factory, t)
 	for _, s := range out.Outputs {
 		s.Freeze()
 	}

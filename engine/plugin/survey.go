@@ -116,6 +116,15 @@ type FeedChange struct {
 	Fence []feed.Record
 	// Revives lifts the fence of an earlier job with the same ID.
 	Revives bool
+
+	SetMasks, ReleaseMasks []MaskRecord
+}
+
+// MaskRecord says that a job masks a column of a target table. It outlasts the job, as the masked values do.
+type MaskRecord struct {
+	Table string // see Feeds.Tables
+	Text  string // identifies the record within the table; only the engine understands it
+	JobID string // of the last run that has set it; the sink fills it in
 }
 
 // SurveyRequest says which facts a Survey needs.
@@ -166,6 +175,8 @@ type SurveyedTable struct {
 	Linked bool
 	// Clash is nil unless the table is missing, and the job cannot use the table that has its folded name.
 	Clash *NameClash
+	// Masks are those on record. A run that is not new may get none.
+	Masks []MaskRecord
 }
 
 // NameClash is an existing table whose name is that of a missing target, as the database folds names.

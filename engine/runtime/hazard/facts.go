@@ -79,7 +79,7 @@ func (g *Guard) gather(ctx context.Context, waits bool) (*facts, error) {
 	f := &facts{intent: g.Intent, targets: g.targets()}
 	if f.targets == nil {
 		var err error
-		f.masks, err = g.gatherMasks(ctx, waits)
+		f.masks, err = g.gatherMasks(ctx, f.targets, waits)
 		return f, err
 	}
 	past, err := g.readHistory(ctx)
@@ -101,24 +101,20 @@ func (g *Guard) gather(ctx context.Context, waits bool) (*facts, error) {
 		return nil, err
 	}
 	f.assignFeeds()
-	f.masks, err = g.gatherMasks(ctx, waits)
+	f.masks, err = g.gatherMasks(ctx, f.targets, waits)
 	return f, err
 }
 
 // assignFeeds sets target.fed.
 func (f *facts) assignFeeds() {
-	type table struct {
-		sink  *plan.SinkNode
-		index int
-	}
-	owners := map[table]*target{}
+	owners := map[sinkTable]*target{}
 	for i, t := range f.targets {
 		for _, index := range t.group.Tables {
-			owners[table{t.sink, index}] = &f.targets[i]
+			owners[sinkTable{t.sink, index}] = &f.targets[i]
 		}
 	}
 	for _, fed := range f.feeds.tables {
-		t := owners[table{fed.pipeline.Sinks[fed.at.Sink], fed.at.Table}]
+		t := owners[sinkTable{fed.pipeline.Sinks[fed.at.Sink], fed.at.Table}]
 		t.fed = append(t.fed, fed)
 	}
 }

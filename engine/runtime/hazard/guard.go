@@ -126,6 +126,9 @@ func (g *Guard) Admit(ctx context.Context, task plugin.Task, allowed func() erro
 	if err := saveModes(task); err != nil {
 		return err
 	}
+	if err := g.recordMasks(ctx, task, allowed); err != nil {
+		return err
+	}
 	if err := g.beginLoad(ctx); err != nil {
 		return err
 	}

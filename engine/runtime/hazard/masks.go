@@ -21,13 +21,13 @@ import (
 )
 
 // This file protects masked columns in any kind of target. A run notes its masks in the state. The note of a column stays until
-// the same job masks it again, or a run is admitted that writes it in clear.
+// the same job masks it again, or a run is admitted that writes it in clear. A SQL target has a record as well (masks_records.go).
 
-// mask is an entry of notekey.Masks: the columns of a source's table that are masked in a target. It is a stored format.
+// mask is an entry of notekey.Masks: the columns that are masked in a target, see plan.Pipeline.ColumnsAt. It is a stored format.
 type mask struct {
 	Columns []string    `json:"columns"`
 	Source  feed.Origin `json:"source"`
-	Target  maskTarget  `json:"target"`
+	Target  maskTarget  `json:"target,omitzero"`
 	Owner   string      `json:"owner,omitempty"` // see incremental.Owner; "" if the run is its own job
 	Stream  bool        `json:"stream,omitempty"`
 }
@@ -50,12 +50,13 @@ const (
 
 // maskFacts are the masks of the run and of the others.
 type maskFacts struct {
+	routes    []*maskRoute
 	own       []mask
 	exposures []exposure
 	remaining map[string][]mask // by run, the notes that change if this run is admitted
 }
 
-func (g *Guard) gatherMasks(ctx context.Context, waits bool) (f maskFacts, _ error) {
+func (g *Guard) gatherMasks(ctx context.Context, targets []target, waits bool) (f maskFacts, _ error) {
 	if !g.Plan.Has(release.Feeds) { // an older node would not keep the notes current
 		return f, nil
 	}
@@ -63,12 +64,11 @@ func (g *Guard) gatherMasks(ctx context.Context, waits bool) (f maskFacts, _ err
 	if err != nil {
 		return f, err
 	}
-	routes, err := g.maskRoutes(ctx, noted, waits)
-	if err != nil {
+	if f.routes, err = g.maskRoutes(ctx, noted, recordedMasks(targets), waits); err != nil {
 		return f, err
 	}
 	f.remaining = map[string][]mask{}
-	for _, route := range routes {
+	for _, route := range f.routes {
 		if route.own.Columns != nil {
 			f.own = append(f.own, route.own)
 		}
@@ -87,6 +87,9 @@ func (g *Guard) gatherMasks(ctx context.Context, waits bool) (f maskFacts, _ err
 				}
 			}
 		}
+		if err := g.meetRecordedMasks(ctx, &f, route); err != nil {
+			return f, err
+		}
 	}
 	return f, nil
 }
@@ -102,7 +105,7 @@ func (g *Guard) meetMask(ctx context.Context, f *maskFacts, e exposure, m mask) 
 	if e.outcome, err = g.judgeExposure(ctx, e, m); err != nil {
 		return nil, err
 	}
-	f.exposures = append(f.exposures, e)
+	f.expose(e)
 	run, err := g.Jobs.Job(ctx, e.job)
 	if stillMasks := err == nil && !run.Status.Ended() && e.job != g.JobID; stillMasks {
 		return ended, nil
@@ -111,6 +114,21 @@ func (g *Guard) meetMask(ctx context.Context, f *maskFacts, e exposure, m mask) 
 		return nil, err
 	}
 	return append(ended, e.columns...), nil
+}
+
+// expose adds the columns of an exposure that the facts lack, because a note and a record may say the same.
+func (f *maskFacts) expose(e exposure) {
+	for _, known := range slices.Backward(f.exposures) {
+		if known.route != e.route {
+			break
+		}
+		if known.job == e.job {
+			e.columns = without(e.columns, known.columns)
+		}
+	}
+	if len(e.columns) > 0 {
+		f.exposures = append(f.exposures, e)
+	}
 }
 
 func (g *Guard) judgeExposure(ctx context.Context, e exposure, m mask) (exposureOutcome, error) {

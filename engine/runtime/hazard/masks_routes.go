@@ -37,6 +37,10 @@ type maskRoute struct {
 	own        mask // what the run notes; it may have no columns
 	inClear    []string
 	hasStreams bool // the target has the record of a stream
+
+	keeper   *records.Route // nil if the target can keep no records
+	recorded []recordedMask
+	released []plugin.MaskRecord // if the run is admitted
 }
 
 func (r *maskRoute) sink() *plan.SinkNode  { return r.pipeline.Sinks[r.at.Sink] }
@@ -45,9 +49,13 @@ func (r *maskRoute) table() plan.SinkTable { return r.sink().Tables[r.at.Table] 
 // continues reports whether the route has the source and the target of a mask. A clone or a replica has the same private values,
 // and so has a query or a view of the same database.
 func (r *maskRoute) continues(m mask) bool {
+	return r.own.Target.is(m.Target) && r.reads(m.Source)
+}
+
+func (r *maskRoute) reads(source feed.Origin) bool {
 	own := r.own.Source
-	hasSameDatabase := own.Database != "" && own.Database == m.Source.Database && own.Address == m.Source.Address
-	return r.own.Target.is(m.Target) && (hasSameDatabase || feed.Compare(m.Source, own, nil) != feed.Other)
+	hasSameDatabase := own.Database != "" && own.Database == source.Database && own.Address == source.Address
+	return hasSameDatabase || feed.Compare(source, own, nil) != feed.Other
 }
 
 // isEmpty reports whether the target is known to have no rows.
@@ -63,8 +71,8 @@ func (r *maskRoute) isEmpty(ctx context.Context, intent Intent) bool {
 	return err == nil && !found.HasRows && !found.KeepsOne
 }
 
-// maskRoutes returns the routes that have masks, or may meet noted ones. It asks no server about any other.
-func (g *Guard) maskRoutes(ctx context.Context, noted map[string][]mask, waits bool) (all []*maskRoute, _ error) {
+// maskRoutes returns the routes that have masks, or may meet noted or recorded ones. It asks no server about any other.
+func (g *Guard) maskRoutes(ctx context.Context, noted map[string][]mask, recorded masksByTable, waits bool) (all []*maskRoute, _ error) {
 	maskedIn := map[string][]string{} // by maskTarget.Name
 	for _, masks := range noted {
 		for _, m := range masks {
@@ -73,11 +81,11 @@ func (g *Guard) maskRoutes(ctx context.Context, noted map[string][]mask, waits b
 	}
 	for _, p := range g.Plan.Pipelines {
 		hasMasks := slices.ContainsFunc(p.Source.Tables, func(t *record.Schema) bool { return p.Masked(t.Table()) })
-		if !hasMasks && len(maskedIn) == 0 {
+		if !hasMasks && len(maskedIn)+len(recorded) == 0 {
 			continue
 		}
 		version := g.Plan.VersionOf(p)
-		routes := g.routesWithMasks(p, version, maskedIn)
+		routes := g.routesWithMasks(p, version, maskedIn, recorded)
 		if routes == nil {
 			continue
 		}
@@ -94,7 +102,7 @@ func (g *Guard) maskRoutes(ctx context.Context, noted map[string][]mask, waits b
 	return all, nil
 }
 
-func (g *Guard) routesWithMasks(p *plan.Pipeline, version change.Version, maskedIn map[string][]string) (routes []*maskRoute) {
+func (g *Guard) routesWithMasks(p *plan.Pipeline, version change.Version, maskedIn map[string][]string, recorded masksByTable) (routes []*maskRoute) {
 	for i, source := range p.Source.Tables {
 		for k, at := range p.Targets(source.Table()) {
 			planned := version.Tables[i].Routes[k]
@@ -104,7 +112,8 @@ func (g *Guard) routesWithMasks(p *plan.Pipeline, version change.Version, masked
 			r := &maskRoute{pipeline: p, source: source, at: at, own: mask{Owner: g.maskOwner(), Stream: g.Plan.Env.Streaming}}
 			r.own.Target = maskTargetOf(planned, r.table())
 			r.own.Columns, r.inClear = p.ColumnsAt(source, at)
-			if r.own.Columns != nil || len(common(r.inClear, maskedIn[r.own.Target.Name])) > 0 {
+			r.recorded = recorded[sinkTable{r.sink(), at.Table}]
+			if r.own.Columns != nil || r.recorded != nil || len(common(r.inClear, maskedIn[r.own.Target.Name])) > 0 {
 				routes = append(routes, r)
 			}
 		}
@@ -138,6 +147,7 @@ func identifyRoutes(routes []*maskRoute, found *records.Pipeline) {
 		if route == nil {
 			continue
 		}
+		r.keeper = route
 		r.hasStreams = len(streamsIn(route.Found, "")) > 0
 		server := records.OriginOf(route.Target.Witness)
 		if server.Instance != "" {

@@ -172,7 +172,7 @@ func (p *Pipeline) Route(table string, index int) *Route { return p.routes[route
 
 // Write changes the records of a target. denied is the reason if the user may not do that.
 func (t *Target) Write(ctx context.Context, task plugin.Task, c plugin.FeedChange) (denied, err error) {
-	if len(c.Set)+len(c.Release)+len(c.Fence) == 0 {
+	if len(c.Set)+len(c.Release)+len(c.Fence)+len(c.SetMasks)+len(c.ReleaseMasks) == 0 {
 		return nil, nil
 	}
 	task.Action = t.Sink.Action

@@ -108,15 +108,28 @@ func WriteFeeds(ctx context.Context, conn *sql.Conn, d dialect.Dialect, tables [
 			return err
 		}
 	}
-	return setRecords(ctx, conn, d, by, c.Set)
+	if err := setRecords(ctx, conn, d, by, c); err != nil || len(c.ReleaseMasks) == 0 {
+		return err
+	}
+	return ReleaseMarks(ctx, conn, d, tables, marksOfMasks(c.ReleaseMasks))
 }
 
-func setRecords(ctx context.Context, conn *sql.Conn, d dialect.Dialect, by Marking, records []feed.Record) error {
-	if len(records) == 0 {
+func marksOfMasks(masks []plugin.MaskRecord) (marks []Mark) {
+	for _, m := range masks {
+		marks = append(marks, Mark{Kind: Masked, Target: m.Table, Origin: m.Text})
+	}
+	return marks
+}
+
+func setRecords(ctx context.Context, conn *sql.Conn, d dialect.Dialect, by Marking, c plugin.FeedChange) error {
+	if len(c.Set)+len(c.SetMasks) == 0 {
 		return nil
 	}
 	rows := map[string]Mark{}
-	for _, r := range records {
+	for _, m := range marksOfMasks(c.SetMasks) {
+		rows[m.id()] = m
+	}
+	for _, r := range c.Set {
 		text, err := json.Marshal(r)
 		if err != nil {
 			return err

@@ -29,6 +29,8 @@ const (
 	Filled MarkKind = "filled"
 	// Matched says that a job has found the table empty, and fills it. The origin is the unfolded name that the job has asked for.
 	Matched MarkKind = "matched"
+	// Masked is a plugin.MaskRecord, whose text is the origin. Releases before 0.6.0 ignore it.
+	Masked MarkKind = "masked"
 )
 
 // Mark is a fact about a target table that outlasts its job. It is a row of dialect.TargetList.

@@ -97,6 +97,7 @@ func (s *sink) setMarks(ctx context.Context, conn *sql.Conn, task plugin.Task, m
 func (v *survey) findCutovers(ctx context.Context) error {
 	stored, complete, err := ledger.ReadMarks(ctx, v.conn, v.first.Dialect, pathsOf(v.sinks))
 	v.ReadCutovers = complete
+	v.takeMasks(stored)
 	if err != nil || len(stored) == 0 {
 		return err
 	}

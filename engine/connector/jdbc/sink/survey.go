@@ -101,6 +101,8 @@ func (v *survey) steps() (steps []func(context.Context) error) {
 	}
 	if nativeSource(request.Source) != nil || s.sourcePath().Database != "" {
 		steps = append(steps, v.findCutovers)
+	} else if request.New {
+		steps = append(steps, v.findMasks)
 	}
 	if s.own != nil {
 		return steps
