@@ -23,6 +23,8 @@ import (
 //	The server can merge                                        the rows are merged
 //	The job has begun, or has reviewed changes of its schema    the rows are replaced, and the run reports that
 //	Otherwise                                                   the job is refused
+//
+// Columns that a merge erases too are treated as if the server could not merge, except that write_mode = merge makes no job new.
 
 // Upsert describes the rows that a sink is about to get.
 type Upsert struct {
@@ -104,10 +106,21 @@ func (t *SinkTable) KeepColumns(ctx context.Context, task plugin.Task, u Upsert)
 		return err
 	}
 	lacksFields := u.Sparse && rule.documents && found.Merge != nil
-	if len(found.Erased) == 0 && !lacksFields {
+	if len(found.Erased) == 0 && len(found.Unkept) == 0 && !lacksFields {
 		return nil
 	}
 	if t.DataReplacer != nil && len(t.DataReplacer.Replaces(ctx)) > 0 {
+		return nil
+	}
+	if len(found.Unkept) > 0 {
+		if err := rule.refuseUnkept(ctx, u, found.Unkept); err != nil {
+			return err
+		}
+		task.Report(report.Difference{Code: report.ValuesNulled, Table: t.Table, Example: strings.Join(found.Unkept, ", "),
+			Cause:  "the target indexes columns without storing them, so an upsert that lacks them erases their values",
+			Remedy: addOrReplaceAll})
+	}
+	if len(found.Erased) == 0 && !lacksFields {
 		return nil
 	}
 	old, err := rule.isOld(ctx, found)
@@ -159,12 +172,37 @@ func (r *upsertRule) isOld(ctx context.Context, found plugin.Replacement) (bool,
 	return r.common.Predates(ctx, release.KeptColumns)
 }
 
-// refuse returns nil for a job whose earlier runs have followed env.schema-changes, because that leaves dropped columns in the target.
+// mayKeepDropped reports whether earlier runs have followed env.schema-changes, which leaves dropped columns in the target.
+func (r *upsertRule) mayKeepDropped(ctx context.Context) (bool, error) {
+	if r.common.SchemaChanges == "" || r.common.AcceptedSchemas == nil {
+		return false, nil
+	}
+	accepted, err := r.common.AcceptedSchemas(ctx, r.pipeline)
+	return len(accepted.Tables) > 0, err
+}
+
+// refuseUnkept returns nil for a job that goes on, and reports the columns that a merge erases.
+func (r *upsertRule) refuseUnkept(ctx context.Context, u Upsert, columns []string) error {
+	if u.Begun {
+		return nil
+	}
+	if !u.Unreported {
+		if old, err := r.common.Predates(ctx, release.KeptColumns); err != nil || old {
+			return err
+		}
+		if keeps, err := r.mayKeepDropped(ctx); err != nil || keeps {
+			return err
+		}
+	}
+	err := advice.Errorf("an upsert would erase the columns %s, which the input lacks and the target indexes without storing them",
+		advice.Plain(strings.Join(columns, ", ")))
+	return retry.Permanent(readiness.Unusable(advice.Add(err, "add them to the input; to erase all columns that it lacks, %s", replaceRows)))
+}
+
+// refuse returns nil for a job that mayKeepDropped.
 func (r *upsertRule) refuse(ctx context.Context, found plugin.Replacement) error {
-	mayKeepDropped := r.common.SchemaChanges != "" && r.common.AcceptedSchemas != nil
-	if mayKeepDropped && r.mode != plugin.WriteMerge && !found.RefusedBefore {
-		accepted, err := r.common.AcceptedSchemas(ctx, r.pipeline)
-		if err != nil || len(accepted.Tables) > 0 {
+	if r.mode != plugin.WriteMerge && !found.RefusedBefore {
+		if keeps, err := r.mayKeepDropped(ctx); err != nil || keeps {
 			return err
 		}
 	}
@@ -174,10 +212,11 @@ func (r *upsertRule) refuse(ctx context.Context, found plugin.Replacement) error
 }
 
 var (
-	replaceRows    = advice.Set(plugin.WriteModeOption.Key, plugin.WriteReplace).InSink()
-	mergeRows      = advice.Set(plugin.WriteModeOption.Key, plugin.WriteMerge).InSink()
-	addOrReplace   = advice.Define("add these columns to the input; to erase them, %s", replaceRows)
-	mergeOrReplace = advice.Define("to keep these columns, %s; to erase them, %s", mergeRows, replaceRows)
+	replaceRows     = advice.Set(plugin.WriteModeOption.Key, plugin.WriteReplace).InSink()
+	mergeRows       = advice.Set(plugin.WriteModeOption.Key, plugin.WriteMerge).InSink()
+	addOrReplace    = advice.Define("add these columns to the input; to erase them, %s", replaceRows)
+	addOrReplaceAll = advice.Define("add these columns to the input; to erase all columns that it lacks, %s", replaceRows)
+	mergeOrReplace  = advice.Define("to keep these columns, %s; to erase them, %s", mergeRows, replaceRows)
 )
 
 func erasure(table string, found plugin.Replacement) report.Difference {

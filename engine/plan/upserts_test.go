@@ -25,7 +25,7 @@ type upsertCase struct {
 	job                                         plugin.Job
 	mode                                        string
 	empty, merges, refusedBefore, begun, sparse bool
-	repairs                                     bool
+	repairs, unkept                             bool
 }
 
 // outcome applies the rule to a target with values in the column note, unless that is empty.
@@ -34,6 +34,9 @@ func (c upsertCase) outcome(t *testing.T) (string, []report.Difference) {
 	found := replacing{RefusedBefore: c.refusedBefore}
 	if !c.empty {
 		found.Erased = []string{"note"}
+	}
+	if c.unkept {
+		found.Unkept = []string{"secret"}
 	}
 	if c.merges {
 		found.Merge = func() { outcome = "merged" }
@@ -76,6 +79,11 @@ func TestAnUpsertThatLacksColumnsMergesOrIsRefusedUnlessItsJobIsOld(t *testing.T
 		"old, asked to merge": {upsertCase{job: old, mode: plugin.WriteMerge}, "refused"},
 		"old, repaired":       {upsertCase{job: old, repairs: true}, "refused"},
 		"old, repair merges":  {upsertCase{job: old, repairs: true, merges: true}, "merged"},
+		"unkept":              {upsertCase{unkept: true, merges: true}, "refused"},
+		"unkept, begun":       {upsertCase{unkept: true, empty: true, begun: true}, "reported"},
+		"unkept, dropped":     {upsertCase{unkept: true, empty: true, job: reviewed, mode: plugin.WriteMerge}, "reported"},
+		"unkept, old":         {upsertCase{unkept: true, empty: true, job: old, mode: plugin.WriteMerge}, "reported"},
+		"unkept, repaired":    {upsertCase{unkept: true, empty: true, job: old, repairs: true}, "refused"},
 		"during the upgrade":  {upsertCase{job: plugin.Job{OldestRelease: "0.5.0"}, merges: true}, "reported"},
 	} {
 		if got, _ := c.outcome(t); got != c.want {

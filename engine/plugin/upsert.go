@@ -49,6 +49,8 @@ type Replacement struct {
 	Erased []string
 	// Merge makes the writers of the sink keep such columns from now on. It is nil if the server cannot, and safe for concurrent use.
 	Merge func()
+	// Unkept has such columns that a merge erases too, because the target does not store their values in a form that it can read.
+	Unkept []string
 	// RefusedBefore indicates that release 0.5.0 did not let such a job erase columns either.
 	RefusedBefore bool
 }

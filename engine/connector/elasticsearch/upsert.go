@@ -24,10 +24,18 @@ const (
 	maxClauses = 500
 )
 
-// Replacement implements plugin.ReplacingSink. Only _source counts, because the server computes what else it indexes.
-func (s *sink) Replacement(ctx context.Context, input *record.Schema, _ bool) (found plugin.Replacement, _ error) {
-	if s.startMerging == nil || s.id == nil || s.Deletes() {
+// Replacement implements plugin.ReplacingSink.
+func (s *sink) Replacement(ctx context.Context, input *record.Schema, _ bool) (found plugin.Replacement, err error) {
+	mayMerge := s.startMerging != nil || s.merge.Load()
+	if !mayMerge || s.id == nil || s.Deletes() {
 		return found, nil
+	}
+	index := indexColumn.ReplaceAllString(s.Name, "*")
+	if mayBeAnyIndex := strings.Trim(index, "*") == ""; !mayBeAnyIndex {
+		found.Unkept, err = s.target.unstoredFields(ctx, index, input)
+	}
+	if err != nil || s.startMerging == nil {
+		return found, err
 	}
 	found.Merge = s.startMerging
 	m, err := s.target.mappingOf(ctx, s.target.name)
@@ -40,7 +48,6 @@ func (s *sink) Replacement(ctx context.Context, input *record.Schema, _ bool) (f
 		queries = append(queries, havingAny(m, some))
 	}
 	others := map[string]bool{}
-	index := indexColumn.ReplaceAllString(s.Name, "*")
 	s.target.refresh(ctx, index)
 	for _, query := range queries {
 		err := s.target.findOthers(ctx, index, query, input, others)
