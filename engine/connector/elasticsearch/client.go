@@ -246,6 +246,8 @@ func (item bulkItem) judge(c *bulk.Change, clears bool) error {
 		switch err := advice.Errorf("status %d: %.600s", r.Status, advice.Server(r.Error)); {
 		case r.Status == http.StatusTooManyRequests || r.Status == http.StatusConflict || r.Status >= 500:
 			c.Err = err
+		case bytes.Contains(r.Error, []byte(`"reason":"no write index is defined for alias`)):
+			return retry.Permanent(advice.Errorf("%w; set is_write_index for one index of the alias, or write to an index", err))
 		case r.Status == http.StatusBadRequest && !bytes.Contains(r.Error, []byte(`"index_closed_exception"`)):
 			c.Err = retry.Permanent(explain(err, r.Error))
 		case r.Status == http.StatusUnauthorized, r.Status == http.StatusForbidden:

@@ -114,6 +114,8 @@ func TestElasticsearch(t *testing.T) {
 			t.Run("replace", s.replace)
 			t.Run("deletes first", s.deletesFirst)
 			t.Run("existing indexes", s.existingIndexes)
+			t.Run("unlike indexes", s.unlikeIndexes)
+			t.Run("unstored fields", s.unstoredFields)
 			t.Run("released checkpoints", s.releasedCheckpoints)
 			const block = `Elasticsearch { hosts = ["@ADDR@"], username = ann, password = "@PASSWORD@", index = "@TABLE@"`
 			contract.Run(t, contract.Case{Sink: block + ", primary_keys = [id]", Source: block + ", parallelism = 2", Addr: s.withLogin(t), Password: "her-secret", Keyed: true, SaveModes: true,

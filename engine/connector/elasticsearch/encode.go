@@ -72,12 +72,9 @@ func (s *sink) bind(ctx context.Context, task plugin.Task, b *record.Batch) (bul
 			c.Shard = addressOf(b.Kind(row))
 		}
 		c.Data = append(dst, "}}\n"...)
-		switch action {
-		case "update":
-			err = d.appendUpdate(&c, row)
-		case "index", "create":
-			err = d.append(&c, row)
-			c.Data = append(c.Data, '\n')
+		if action != "delete" {
+			c.Origin = d
+			err = d.appendRow(&c, row)
 		}
 		return c, err
 	}, nil
@@ -101,13 +98,9 @@ func (s *sink) documentsOf(ctx context.Context, task plugin.Task, b *record.Batc
 		if err != nil {
 			return nil, err
 		}
-		kept := l.converted(b)
-		d := &documents{layout: l, index: index, columns: kept.Data.Columns(), merge: s.merge.Load() && s.id != nil, exactOnly: s.exactOnly}
-		if d.idOf, err = s.bindID(kept); err != nil {
+		d := batchPart{sink: s, task: task, batch: b, index: index, merge: s.merge.Load() && s.id != nil}.with(l)
+		if d.idOf, err = s.bindID(d.kept); err != nil {
 			return nil, retry.Permanent(err)
-		}
-		for i, c := range kept.Schema.Columns {
-			d.exact = append(d.exact, l.members[i].exactTest(c.Type))
 		}
 		byIndex[string(name)] = d // before indexOf reuses the bytes of name
 		if d.omitted, err = s.omittedFields(ctx, task, b, d, indexOf); err != nil {
@@ -117,19 +110,48 @@ func (s *sink) documentsOf(ctx context.Context, task plugin.Task, b *record.Batc
 	return byIndex, nil
 }
 
+// batchPart is the rows of a batch that go to one index or alias.
+type batchPart struct {
+	sink    *sink
+	task    plugin.Task
+	batch   *record.Batch
+	index   string
+	omitted []record.Absent // by row, or nil; see omittedFields
+	merge   bool
+}
+
+// with returns an encoder for the rows, without idOf.
+func (p batchPart) with(l *layout) *documents {
+	kept := l.converted(p.batch)
+	d := &documents{batchPart: p, layout: l, kept: kept, columns: kept.Data.Columns(), exactOnly: p.sink.exactOnly}
+	for i, c := range kept.Schema.Columns {
+		d.exact = append(d.exact, l.members[i].exactTest(c.Type))
+	}
+	return d
+}
+
 // documents encodes the rows of a batch for one index. It is not safe for concurrent use.
 type documents struct {
+	batchPart
 	*layout
-	index     string
 	idOf      idFunc
+	kept      *record.Batch // see layout.converted
 	columns   []arrow.Array
-	omitted   []record.Absent // by row, or nil; see omittedFields
 	exact     []fit.ValueTest // by column; nil if the field indexes all digits
-	merge     bool
 	exactOnly bool
 	shapes    shaper
 	text      []byte
 	objects   [][]byte // the names of the members of the last row that have JSON objects
+}
+
+// appendRow completes the action in c.Data with a row.
+func (d *documents) appendRow(c *bulk.Change, row int) error {
+	if d.merge {
+		return d.appendUpdate(c, row)
+	}
+	err := d.append(c, row)
+	c.Data = append(c.Data, '\n')
+	return err
 }
 
 // appendUpdate completes the action that merges a row into its document. The server merges objects too, and would keep the

@@ -202,5 +202,6 @@ func writeIndex(name string, indexes []definition) definition {
 
 func (d definition) mapping() (m mapping) {
 	_ = json.Unmarshal(d.Mappings, &m) // it skips the parameters that a plugin of the server gives other types
+	m.index = d.name
 	return m
 }

@@ -190,6 +190,12 @@ func (c *layouts) put(index string, l *layout) {
 	c.byName[index] = l
 }
 
+func (c *layouts) remove(index string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.byName, index)
+}
+
 func (c *layouts) clear() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

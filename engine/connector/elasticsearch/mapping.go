@@ -30,6 +30,8 @@ type mapping struct {
 	DateDetection bool                                  `json:"date_detection"`
 	Source        struct{ Excludes, Includes []string } `json:"_source,omitzero"`
 	Meta          meta                                  `json:"_meta"`
+
+	index string // from which it was read; "" if it is unknown or that of a template
 }
 
 // meta is what the sink records about an index that it has mapped.

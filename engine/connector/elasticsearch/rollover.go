@@ -62,13 +62,14 @@ type sender struct {
 	fresh map[string]bool // the older indexes whose documents are all visible
 	since time.Time       // when plain and fresh were emptied
 
-	predates *bool // see keepsOlder
+	writeIndexes map[string]string // by the aliases that have older indexes
+	predates     *bool             // see keepsOlder
 }
 
 // opener returns bulk.Sink.Open.
 func (c *client) opener(job plugin.Job) func(context.Context, plugin.Task) (bulk.Sender, error) {
 	return func(context.Context, plugin.Task) (bulk.Sender, error) {
-		return &sender{client: c, job: job, plain: map[string]bool{}, fresh: map[string]bool{}}, nil
+		return &sender{client: c, job: job, plain: map[string]bool{}, fresh: map[string]bool{}, writeIndexes: map[string]string{}}, nil
 	}
 }
 
@@ -144,6 +145,9 @@ func (s *sender) olderIndexes(ctx context.Context, name string) (older []string,
 			delete(s.fresh, d.name)
 		}
 	}
+	if older != nil {
+		s.writeIndexes[name] = writeIndex(name, indexes).name
+	}
 	s.plain[name] = older == nil && !rolls
 	return older, nil
 }
@@ -174,6 +178,9 @@ func (s *sender) keepsOlder(ctx context.Context) (bool, error) {
 func (s *sender) sendToOlder(ctx context.Context, alias string, byID map[string]*bulk.Change, done map[*bulk.Change]bool) error {
 	older, err := s.olderIndexes(ctx, alias)
 	if older == nil {
+		return err
+	}
+	if err := s.followRollover(ctx, alias, byID, done); err != nil {
 		return err
 	}
 	s.refreshOlder(ctx, older)
@@ -207,13 +214,13 @@ func (s *sender) sendToOlder(ctx context.Context, alias string, byID map[string]
 			delete(s.fresh, index)
 		}
 		delete(found, index)
-		err := s.sendAs(ctx, changes, func(c *bulk.Change) []byte { return readdressed(c.Data, alias, places[c]) })
+		err := s.sendToIndex(ctx, alias, index, changes, places)
 		if err != nil && !retry.IsPermanent(err) {
 			return err
 		}
 		for _, c := range changes {
 			if err != nil { // the index is read-only, or the user may write only through the alias
-				c.Differs = unreached[c.Shard]
+				c.Differs = unreachedAfter(err)[c.Shard]
 			} else if !isDelete(c) { // the search may miss a new document in the write index
 				done[c] = true
 			}

@@ -31,12 +31,17 @@ type Change struct {
 	Err error
 	// Differs is set by an Encoder or a Sender if the target may not get the row as it is. The writer adds Table and Count.
 	Differs *report.Difference
-	// Also has further differences that an Encoder has found, such as one for each column.
+	// Also has further differences that an Encoder or a Sender has found, such as one for each column.
 	Also []*report.Difference
+	// Origin is what an Encoder leaves for a Sender that may have to encode the row again.
+	Origin any
 
 	batch      *record.Batch
 	table, row int
 }
+
+// Row returns the row that the Encoder was called for. Its batch is valid until the Sender returns.
+func (c *Change) Row() int { return c.row }
 
 // Encoder encodes a row of the batch that it was made for, or with remove its deletion. Change.Data is appended to dst, which is empty.
 // An error rejects the row.

@@ -242,7 +242,7 @@ func (w *writer) sortFailures(changes []Change) (again []Change, err error) {
 	for i := range changes {
 		c := &changes[i]
 		switch {
-		case c.Err == nil && c.Differs != nil:
+		case c.Err == nil && (c.Differs != nil || len(c.Also) > 0):
 			w.differing = append(w.differing, *c)
 		case c.Err == nil: // acknowledged
 		case retry.IsPermanent(c.Err):
