@@ -17,27 +17,41 @@ import (
 	"seikan/engine/plugin"
 )
 
-// reachesAll reports whether a change must be sent for all documents with its key, because the collection may have several. A job that
-// has run with an earlier release keeps changing one, and so do those for which the server could refuse the other form: in a sharded
-// cluster, and with replacements that have an _id.
-func (s *sink) reachesAll(ctx context.Context, filled *target) (bool, error) {
-	mayHaveID := s.table.Index(document.ID) >= 0 || slices.ContainsFunc(s.table.Columns, document.Completes)
-	if s.keys == nil || slices.Contains(s.keys, document.ID) || (s.replace && mayHaveID) {
-		return false, nil
+// reach says which changes are sent for all documents with their key.
+type reach struct {
+	repeats          bool // the collection may have several
+	deletes, updates bool
+}
+
+// reachIn returns the reach of the changes to a collection. A job that has run with an earlier release keeps changing one document.
+// So do the updates for which the server could refuse the other form: in a sharded cluster, and replacements that have an _id.
+func (s *sink) reachIn(ctx context.Context, filled *target) (r reach, err error) {
+	if s.keys == nil || slices.Contains(s.keys, document.ID) {
+		return r, nil
 	}
 	keyed := &target{server: filled.server, path: filled.path, index: s.keys}
-	if may, err := keyed.mayRepeatKeys(ctx); err != nil || !may {
-		return false, err
+	if r.repeats, err = keyed.mayRepeatKeys(ctx); err != nil || !r.repeats {
+		return r, err
 	}
 	if old, err := s.job.Predates(ctx, release.KeptColumns); err != nil || old {
-		return false, err
+		return r, err
 	}
-	sharded := false
-	err := filled.server.Do(ctx, func(c Client) (err error) {
-		sharded, err = isRouter(ctx, c)
+	r.deletes = true
+	mayHaveID := s.table.Index(document.ID) >= 0 || slices.ContainsFunc(s.table.Columns, document.Completes)
+	if s.replace && mayHaveID {
+		return r, nil
+	}
+	err = filled.server.Do(ctx, func(c Client) error {
+		sharded, err := isRouter(ctx, c)
+		r.updates = !sharded
 		return err
 	})
-	return !sharded, err
+	return r, err
+}
+
+// mayMiss reports whether an operation can leave out documents with its key.
+func (r reach) mayMiss(operation int) bool {
+	return r.repeats && operation != deleteMany && operation != updateMany
 }
 
 // isRouter reports whether the server belongs to a sharded cluster.
@@ -95,14 +109,13 @@ func (t *target) repeatedKeys(ctx context.Context, c Client, accumulator bson.M)
 // searchDuplicatesWithin limits how long the search for a repeated key delays the start of a job.
 const searchDuplicatesWithin = 20 * time.Second
 
+const leaveOneDocument = "leave one document for each key, create a unique index on the key, and copy all rows again"
+
 // reportDuplicates reports a key that several documents have. A search that fails does not stop the job.
-func (t *target) reportDuplicates(ctx context.Context, task plugin.Task, table string, many bool) {
+func (t *target) reportDuplicates(ctx context.Context, task plugin.Task, table string) {
 	repeated := report.Difference{Code: report.RowsExtra, Table: table, Example: t.path.String(),
-		Cause:  "the collection has several documents with the same key, and an update or a delete reaches only one",
-		Remedy: "leave one document for each key, create a unique index on the key, and copy all rows again"}
-	if many {
-		repeated.Cause = "the collection has several documents with the same key, which all get its changes"
-	}
+		Cause:  "the collection has several documents with the same key",
+		Remedy: leaveOneDocument}
 	ctx, cancel := context.WithTimeout(ctx, searchDuplicatesWithin)
 	defer cancel()
 	err := t.server.Do(ctx, func(c Client) error {

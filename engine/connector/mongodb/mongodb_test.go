@@ -316,12 +316,19 @@ func (s site) changesReachEachDocumentWithTheirKey() {
     assert got == [(2, "new", own), (3, "new", own), (6, "old", 1), (7, "old", 1)], got
     assert [d["name"] for d in c.find({"id": 4, "_id": {"$type": "objectId"}})] == ["new"]`)
 
-	deletes := s.Job("", contract.Changes("-D 1 old"), s.block("collection = old, primary-key = [id]"))
+	s.py.Run(`db.ids.insert_many({"_id": i, "id": min(i // 2, 3) + i // 7, "name": "old"} for i in range(2, 8))`)
+	withIDs := s.Input("schema { fields { _id = int, id = int, name = string } }",
+		`{"_id":2,"id":1,"name":"new"}`+"\n"+`{"_id":6,"id":3,"name":"new"}`)
+	s.Must(s.Run("run", s.Job("", withIDs, s.block("collection = ids, primary-key = [id], upsert-enable = true, write_mode = replace"))))
+	s.Says(`reached only one of several documents`)
+
+	deletes := s.Job("", contract.Changes("-D 1 old", "-D 2 old", "-D 3 old"), s.block("collection = old, primary-key = [id]"))
 	s.Use(testbed.At(s.t, "79a65160"))
 	s.Must(s.Run("run", deletes, "--name", "old"))
 	s.Use(testbed.Failpoints(s.t))
-	s.py.Run(`db.old.insert_many([{"id": 1}, {"id": 1}])`)
-	s.Must(s.Run("run", deletes, "--name", "old"))
+	s.py.Run(`db.old.insert_many([{"id": 1}, {"id": 1}, {"id": 2}])`)
+	s.Must(s.Run("run", deletes, "--name", "old", "-o", "json"))
+	s.Says(`"code": *"changes_missed"[^}]*"count": *1\b`)
 	s.py.Run(`assert db.old.count_documents({}) == 1`)
 }
 

@@ -32,6 +32,11 @@ const (
 	operations
 )
 
+// mayMiss is a flag in bulk.Change.Shard, see reach.mayMiss.
+const mayMiss = 1 << 8
+
+func operationOf(c *bulk.Change) int { return c.Shard &^ mayMiss }
+
 // partsOf splits the Data of a change. first is the document of an insert, or else the filter.
 func partsOf(c *bulk.Change) (namespace []byte, first, second bson.Raw) {
 	namespace, rest, _ := bytes.Cut(c.Data, []byte{0})
@@ -40,7 +45,7 @@ func partsOf(c *bulk.Change) (namespace []byte, first, second bson.Raw) {
 }
 
 func modelOf(c *bulk.Change) mongo.WriteModel {
-	switch _, first, second := partsOf(c); c.Shard {
+	switch _, first, second := partsOf(c); operationOf(c) {
 	case insertOne:
 		return mongo.NewInsertOneModel().SetDocument(first)
 	case deleteOne:
@@ -83,13 +88,16 @@ func (s sender) send(ctx context.Context, changes []bulk.Change) error {
 			group = new([operations][]*bulk.Change)
 			groups[string(namespace)] = group
 		}
-		group[c.Shard] = append(group[c.Shard], c)
+		group[operationOf(c)] = append(group[operationOf(c)], c)
 	}
 	return s.Do(ctx, func(c Client) error {
 		for namespace, group := range groups {
 			database, name, _ := strings.Cut(namespace, ".")
 			collection := c.Database(database).Collection(name, options.Collection().SetReadPreference(readpref.Primary()))
 			for _, pending := range group {
+				if err := markMissed(ctx, collection, pending); err != nil {
+					return err
+				}
 				// A conflict ends when a concurrent upsert of the same key has finished, or a later change has freed the value.
 				for round, before := 0, 0; len(pending) > 0 && (round < 2 || len(pending) < before); round++ {
 					conflicts, err := s.write(ctx, collection, pending)
@@ -116,7 +124,7 @@ func exchange(ctx context.Context, collection *mongo.Collection, conflicts []*bu
 	var deletes, upserts []mongo.WriteModel
 	for _, c := range conflicts {
 		_, filter, _ := partsOf(c)
-		if c.Shard != replaceOne || filter.Lookup(document.ID).Type == 0 { // a delete would lose other fields, or _id
+		if operationOf(c) != replaceOne || filter.Lookup(document.ID).Type == 0 { // a delete would lose other fields, or _id
 			return nil
 		}
 		deletes = append(deletes, mongo.NewDeleteOneModel().SetFilter(filter))
@@ -155,7 +163,7 @@ func (s sender) write(ctx context.Context, collection *mongo.Collection, changes
 		c.Err = retry.Permanent(advice.Server(e.WriteError))
 		switch {
 		case e.Code != duplicateKey:
-		case c.Shard != insertOne:
+		case operationOf(c) != insertOne:
 			c.Err = advice.Errorf("%w; if the value is moving between documents in the source, drop this index until the copy has ended",
 				c.Err)
 			conflicts = append(conflicts, c)

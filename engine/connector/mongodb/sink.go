@@ -46,7 +46,7 @@ type sink struct {
 type destination struct {
 	namespace string
 	encoding  document.Encoding
-	many      bool                          // see reachesAll
+	reach     reach
 	reported  atomic.Pointer[record.Schema] // the last version of the table whose losses are reported
 }
 
@@ -154,8 +154,7 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 	}
 	table := s.table.Table()
 	return task.Outage().Do(ctx, func() error {
-		many, err := s.reachesAll(ctx, filled)
-		return cmp.Or(err, filled.checkOptions(ctx, task, table), filled.checkUpserts(ctx, task, table, s.Mirrors(), many))
+		return cmp.Or(filled.checkOptions(ctx, task, table), filled.checkUpserts(ctx, task, table, s.Mirrors()))
 	})
 }
 
@@ -258,23 +257,26 @@ func (s *sink) encode(_ context.Context, task plugin.Task, b *record.Batch) (bul
 		}
 		c.Key = s.keyOf(doc)
 		switch {
-		case remove && to.many:
+		case remove && to.reach.deletes:
 			c.Shard, c.Data = deleteMany, dst
 		case remove:
 			c.Shard, c.Data = deleteOne, dst
 		case s.replace && strings.HasPrefix(doc.Index(0).Key(), "$"):
 			err = advice.Errorf("the name of the first field begins with $, like an operator; rename the column")
-		case s.replace && to.many:
+		case s.replace && to.reach.updates:
 			c.Shard, c.Data = updateMany, appendReplacement(dst, doc)
 		case s.replace:
 			c.Shard, c.Data = replaceOne, append(dst, doc...)
 		default:
 			c.Shard = updateOne
-			if to.many {
+			if to.reach.updates {
 				c.Shard = updateMany
 			}
 			c.Absent = b.Note(row).Absent
 			c.Data, err = appendMerge(dst, withoutAbsent(doc, c.Absent))
+		}
+		if to.reach.mayMiss(c.Shard) {
+			c.Shard |= mayMiss
 		}
 		return c, err
 	}, nil

@@ -96,9 +96,9 @@ func (s *sink) begin(ctx context.Context, task plugin.Task) error {
 		if err != nil {
 			return err
 		}
-		many, err := s.reachesAll(ctx, filled)
+		reach, err := s.reachIn(ctx, filled)
 		if err == nil {
-			s.destination.Store(&destination{namespace: filled.path.String(), encoding: encoding, many: many})
+			s.destination.Store(&destination{namespace: filled.path.String(), encoding: encoding, reach: reach})
 		}
 		return err
 	})

@@ -75,8 +75,7 @@ func (t *target) checkOptions(ctx context.Context, task plugin.Task, table strin
 }
 
 // checkUpserts reports what may let upserts add a row twice. pruned says that the first copy deletes duplicates.
-// many is the result of reachesAll.
-func (t *target) checkUpserts(ctx context.Context, task plugin.Task, table string, pruned, many bool) error {
+func (t *target) checkUpserts(ctx context.Context, task plugin.Task, table string, pruned bool) error {
 	if t.keyless {
 		_, hasRows, err := t.Describe(ctx)
 		if err == nil && hasRows {
@@ -91,7 +90,7 @@ func (t *target) checkUpserts(ctx context.Context, task plugin.Task, table strin
 	const text = "found no unique index on primary-key, so upserts may be slow, and may duplicate documents after a failure"
 	report.LogPrediction(task.Log, text+"; create one", "collection", t.path.String())
 	if !pruned {
-		t.reportDuplicates(ctx, task, table, many)
+		t.reportDuplicates(ctx, task, table)
 	}
 	return nil
 }
