@@ -203,12 +203,21 @@ func (c *client) scroll(ctx context.Context, policy retry.Policy, index, keep st
 
 // bulk sends actions and checks the result of each.
 func (c *client) bulk(ctx context.Context, changes []bulk.Change) error {
+	return c.bulkWith(ctx, changes, nil)
+}
+
+// bulkWith is bulk, and passes the result of the last action of each change to each, unless that is nil.
+func (c *client) bulkWith(ctx context.Context, changes []bulk.Change, each func(change int, last actionResult)) error {
+	path := "/_bulk?filter_path=items.*.status,items.*.error"
+	if each != nil {
+		path += ",items.*._index"
+	}
 	var body bytes.Buffer
 	for i := range changes {
 		body.Write(changes[i].Data)
 	}
 	var result struct{ Items []bulkItem }
-	err := c.call(ctx, "POST", "/_bulk?filter_path=items.*.status,items.*.error", body.Bytes(), &result)
+	err := c.call(ctx, "POST", path, body.Bytes(), &result)
 	if endpoint.Status(err) == http.StatusRequestEntityTooLarge {
 		return advice.Errorf("%w; lower max_batch_size", err)
 	}
@@ -225,6 +234,9 @@ func (c *client) bulk(ctx context.Context, changes []bulk.Change) error {
 			if err := items[0].judge(&changes[i], left > 1); err != nil {
 				return err
 			}
+			if each != nil && left == 1 {
+				each(i, items[0].result())
+			}
 			items = items[1:]
 		}
 	}
@@ -232,9 +244,18 @@ func (c *client) bulk(ctx context.Context, changes []bulk.Change) error {
 }
 
 // bulkItem is the result of an action, by its name.
-type bulkItem map[string]struct {
+type bulkItem map[string]actionResult
+
+type actionResult struct {
+	Index  string `json:"_index"`
 	Status int
 	Error  json.RawMessage
+}
+
+func (item bulkItem) result() (only actionResult) {
+	for _, only = range item {
+	}
+	return only
 }
 
 // judge sets the error of a change, or returns one that concerns all changes. clears says that the action only removes fields.

@@ -93,12 +93,21 @@ func (s *sender) Send(ctx context.Context, changes []bulk.Change) error {
 		byName[name][id] = &changes[i]
 	}
 	done := map[*bulk.Change]bool{}
+	var hidden []string
 	for name, byID := range byName {
-		if err := s.sendToOlder(ctx, name, byID, done); err != nil {
-			return err
+		older, err := s.olderIndexes(ctx, name)
+		switch {
+		case retry.IsPermanent(err): // a writer may lack the privilege
+			hidden = append(hidden, name)
+		case err != nil:
+			return fmt.Errorf("list the indexes of %s: %w", name, err)
+		case older != nil:
+			if err := s.sendToOlder(ctx, name, older, byID, done); err != nil {
+				return err
+			}
 		}
 	}
-	if len(done) == 0 {
+	if len(done) == 0 && hidden == nil {
 		return s.bulk(ctx, changes)
 	}
 	var rest []*bulk.Change
@@ -107,34 +116,44 @@ func (s *sender) Send(ctx context.Context, changes []bulk.Change) error {
 			rest = append(rest, &changes[i])
 		}
 	}
-	return s.sendAs(ctx, rest, func(c *bulk.Change) []byte { return c.Data })
+	results, err := s.sendAs(ctx, rest, func(c *bulk.Change) []byte { return c.Data })
+	if err != nil {
+		return err
+	}
+	for _, name := range hidden {
+		if err := s.markUnlisted(ctx, name, byName[name], results); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// sendAs sends other actions in place of those of some changes, and sets the errors of these.
-func (s *sender) sendAs(ctx context.Context, changes []*bulk.Change, actions func(*bulk.Change) []byte) error {
+// sendAs sends other actions in place of those of some changes, sets the errors of these, and returns their results.
+func (s *sender) sendAs(ctx context.Context, changes []*bulk.Change, actions func(*bulk.Change) []byte) (map[*bulk.Change]actionResult, error) {
 	if len(changes) == 0 {
-		return nil
+		return nil, nil
 	}
 	sent := make([]bulk.Change, len(changes))
 	for i, c := range changes {
 		sent[i] = bulk.Change{Data: actions(c), Replies: c.Replies}
 	}
-	if err := s.bulk(ctx, sent); err != nil {
-		return err
+	results := make(map[*bulk.Change]actionResult, len(changes))
+	if err := s.bulkWith(ctx, sent, func(i int, last actionResult) { results[changes[i]] = last }); err != nil {
+		return nil, err
 	}
 	for i, c := range changes {
 		if c.Err == nil {
 			c.Err = sent[i].Err
 		}
 	}
-	return nil
+	return results, nil
 }
 
 // olderIndexes returns the indexes of an alias that get no writes.
 func (s *sender) olderIndexes(ctx context.Context, name string) (older []string, _ error) {
 	indexes, err := s.definitionsAt(ctx, indexPath(name)+"/_alias")
-	if err != nil && !retry.IsPermanent(err) { // a writer may lack the privilege
-		return nil, fmt.Errorf("list the indexes of %s: %w", name, err)
+	if err != nil {
+		return nil, err
 	}
 	rolls := false // without is_write_index, a rollover takes the alias from the old index
 	for _, d := range indexes {
@@ -175,11 +194,7 @@ func (s *sender) keepsOlder(ctx context.Context) (bool, error) {
 }
 
 // sendToOlder applies changes to the documents in the older indexes of an alias. It adds to done those that the write index must not get.
-func (s *sender) sendToOlder(ctx context.Context, alias string, byID map[string]*bulk.Change, done map[*bulk.Change]bool) error {
-	older, err := s.olderIndexes(ctx, alias)
-	if older == nil {
-		return err
-	}
+func (s *sender) sendToOlder(ctx context.Context, alias string, older []string, byID map[string]*bulk.Change, done map[*bulk.Change]bool) error {
 	if err := s.followRollover(ctx, alias, byID, done); err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package elasticsearch
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -11,20 +12,25 @@ import (
 	"testing"
 
 	"seikan/engine/foundation/release"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 )
+
+// forbidden is an answer with the status 403.
+const forbidden = `{"error":{"type":"security_exception"}}`
 
 // mockClient returns the client of a server that responds with the result of answer.
 func mockClient(t *testing.T, answer func(path, body string) string) *client {
 	t.Helper()
 	mock := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
-		if err == nil {
-			_, err = io.WriteString(w, answer(r.URL.Path, string(body)))
+		response := answer(r.URL.Path, string(body))
+		if response == forbidden {
+			w.WriteHeader(http.StatusForbidden)
 		}
-		if err != nil {
-			t.Error(err)
+		if _, unsent := io.WriteString(w, response); err != nil || unsent != nil {
+			t.Error(err, unsent)
 		}
 	}))
 	t.Cleanup(mock.Close)
@@ -72,6 +78,34 @@ func TestAnOlderIndexIsRefreshedAgainOnlyAfterAChange(t *testing.T) {
 		err := to.Send(t.Context(), []bulk.Change{{Key: keyOf("logs", step.id), Shard: newByID, Data: []byte(data)}})
 		if err != nil || refreshes.Load() != step.refreshes || lookups != 1 {
 			t.Fatalf("after %s: %d refreshes, %d lookups of the job's history; error %v", step.id, refreshes.Load(), lookups, err)
+		}
+	}
+}
+
+func TestOlderIndexesAreReportedWithoutThePrivilegeToListThem(t *testing.T) {
+	const hits = `{"hits":{"total":{"value":3},"hits":[{"_index":"logs-1","_id":"old"},{"_index":"logs-2","_id":"old"},{"_index":"logs-2","_id":"new"}]}}`
+	for _, c := range []struct {
+		name, writeIndex, search string
+		status                   int
+		old, recent              *report.Difference
+	}{
+		{"an index", "logs", "unexpected", http.StatusCreated, nil, nil},
+		{"an alias", "logs-2", hits, http.StatusCreated, unlisted[oldByID], nil},
+		{"no search, and absent documents", "logs-2", forbidden, http.StatusCreated, &unsearched, &unsearched},
+		{"no search, and present documents", "logs-2", forbidden, http.StatusOK, nil, nil},
+	} {
+		server := mockClient(t, func(path, _ string) string {
+			item := fmt.Sprintf(`{"index":{"_index":%q,"status":%d}}`, c.writeIndex, c.status)
+			return map[string]string{"/logs/_alias": forbidden, "/logs/_search": c.search, "/_bulk": `{"items":[` + item + "," + item + "]}"}[path]
+		})
+		to, err := server.opener(plugin.Job{})(t.Context(), plugin.Task{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		changes := []bulk.Change{{Key: keyOf("logs", "old"), Shard: oldByID}, {Key: keyOf("logs", "new"), Shard: oldByID}}
+		err = to.Send(t.Context(), changes)
+		if err != nil || changes[0].Differs != c.old || changes[1].Differs != c.recent {
+			t.Errorf("%s: got %v and %v; error %v", c.name, changes[0].Differs, changes[1].Differs, err)
 		}
 	}
 }

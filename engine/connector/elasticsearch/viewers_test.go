@@ -12,7 +12,7 @@ func TestViewersSeePrivilegesButNoValues(t *testing.T) {
 	t.Parallel()
 	judge := func(status int, reason string) error {
 		var c bulk.Change
-		if err := (bulkItem{"index": {status, []byte(reason)}}).judge(&c, false); err != nil {
+		if err := (bulkItem{"index": {Status: status, Error: []byte(reason)}}).judge(&c, false); err != nil {
 			return err
 		}
 		return c.Err
