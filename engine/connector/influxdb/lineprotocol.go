@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/maphash"
 	"log/slog"
 	"slices"
 	"strconv"
@@ -72,7 +71,9 @@ type mapping struct {
 	unit        int64 // see epochUnit
 	unitGiven   bool
 	rounds      bool // rounding = ALLOW
+	isKeyed     bool // see identifies
 	merges      *mergeWatch
+	client      *client
 	place       uint64 // the hash of the database and the retention policy
 	log         *slog.Logger
 	warnings    plugin.WarnOnce
@@ -148,28 +149,30 @@ func (m *mapping) layout(table *record.Schema) (l layout, err error) {
 	return l, nil
 }
 
-func (m *mapping) encoder(_ context.Context, task plugin.Task, b *record.Batch) (bulk.Encoder, error) {
+func (m *mapping) encoder(ctx context.Context, task plugin.Task, b *record.Batch) (bulk.Encoder, error) {
 	l, err := m.layout(b.Schema)
 	if err != nil {
 		return nil, retry.Permanent(err)
 	}
 	e := &lineEncoder{layout: l, columns: b.Data.Columns()}
-	timeOf, overwrites := m.times(b), m.merges.finder(task, m.log)
-	seed := m.merges.seed
+	timeOf := m.times(b)
+	var differs func(line []byte, series int, at int64) *report.Difference
 	return func(dst []byte, row int, _ bool) (bulk.Change, error) {
 		at, badTime := timeOf(row)
 		dst, badTag := e.appendSeries(dst, row)
-		identity := maphash.Comparable(seed, [3]uint64{m.place, maphash.Bytes(seed, dst), uint64(at)})
+		series := len(dst)
 		var c bulk.Change
 		dst, badField := e.appendFields(dst, row, &c)
 		if err := cmp.Or(badTime, badTag, badField); err != nil {
 			return bulk.Change{}, err
 		}
-		merges := m.time != "" && overwrites(identity, maphash.Bytes(seed, dst))
-		switch {
-		case merges && b.Kind(row) == record.Insert:
-			c.Differs = &pointsMerge
-		case m.doubtsUnit(b, row, at):
+		if differs == nil {
+			differs = m.finder(ctx, task, at)
+		}
+		if d := differs(dst, series, at); b.Kind(row) == record.Insert {
+			c.Differs = d
+		}
+		if c.Differs != &pointsMerge && m.doubtsUnit(b, row, at) {
 			c.Differs = &pointsIn1970
 		}
 		c.Data = append(strconv.AppendInt(append(dst, ' '), at, 10), '\n')

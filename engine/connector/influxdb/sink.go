@@ -25,7 +25,7 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	}
 	c.policy = opts.String("rp")
 	m := &mapping{measurement: cmp.Or(opts.String("measurement"), table.Table()), time: opts.String("key_time"), tags: opts.List("key_tags"), unit: epochUnit(opts),
-		unitGiven: opts.Given("epoch"), merges: mergeWatchOf(job), log: job.Log}
+		unitGiven: opts.Given("epoch"), merges: mergeWatchOf(job), client: c, log: job.Log}
 	m.place = maphash.Comparable(m.merges.seed, [2]string{c.String(), c.policy})
 	if m.measurement == "" {
 		return nil, opts.Problem("measurement", "", "the source table has no name, so measurement is required")
@@ -36,6 +36,7 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	if from, ok := job.Source.(*source); ok && !opts.Given("key_tags") {
 		m.tags = slices.DeleteFunc(slices.Clone(from.tags), func(tag string) bool { return table.Index(tag) < 0 })
 	}
+	m.isKeyed = m.identifies(job, table)
 	m.rounds = opts.String(plugin.RoundingOption.Key) == plugin.RoundAllow
 	l, err := m.layout(table)
 	if err != nil {
@@ -50,19 +51,7 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 		policy.Within = 0
 	}
 	return &sink{mapping: m, Sink: bulk.Sink{Server: c.String(), SenderKey: c.policy, Name: m.measurement, AppendOnly: true,
-		MaxRows: int(opts.Int("batch_size")), Retry: &policy, Bind: m.encoder, Open: bulk.SendFunc(c.send).Open}}, nil
-}
-
-// mergeWatchOf returns the watch of a sink's block.
-func mergeWatchOf(job plugin.Job) *mergeWatch {
-	if previous, ok := job.Previous.(*sink); ok {
-		return previous.mapping.merges
-	}
-	w := &mergeWatch{seed: maphash.MakeSeed()}
-	if !job.Streaming {
-		w.written = &pointSet{}
-	}
-	return w
+		MaxRows: int(opts.Int("batch_size")), Retry: &policy, Begin: m.begin, Bind: m.encoder, Open: bulk.SendFunc(c.send).Open}}, nil
 }
 
 // send writes points. After a partial write, the server does not say which points it has dropped, so each half is sent again until they

@@ -178,6 +178,11 @@ func LostTarget(pipeline int, action string) Key { return key("lost target %d %s
 // "rejected" once a row has been rejected since that pass began.
 func GuardedPass(pipeline int, table string) Key { return key("guarded pass %d %s", pipeline, table) }
 
+// PointWriter identifies the attempt and the process in which a subtask of an InfluxDB sink has begun to write.
+func PointWriter(pipeline int, action string, subtask int) Key {
+	return key("point writer %d %s %d", pipeline, action, subtask)
+}
+
 // ExcludedColumns is a JSON array with the names and kinds of the columns of each captured table from which the job excludes some.
 func ExcludedColumns(pipeline int) Key { return key("excluded columns %d", pipeline) }
 

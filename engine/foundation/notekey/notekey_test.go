@@ -44,6 +44,7 @@ func TestStoredKeysNeverChange(t *testing.T) {
 		{Appended(1, 2, 3), "note:appended 1 2 3"},
 		{SuspectedTables(1, 2), "note:suspected tables 1 2"},
 		{LostTarget(1, "a"), "note:lost target 1 a"},
+		{PointWriter(1, "ACTION", 2), "note:point writer 1 ACTION 2"},
 		{GuardedPass(1, "TABLE"), "note:guarded pass 1 TABLE"},
 		{ExcludedColumns(1), "note:excluded columns 1"},
 		{SkippedTable(1, "TABLE"), "note:skipped table 1 TABLE"},
