@@ -55,6 +55,8 @@ func (c connector) newSource(ctx context.Context, job plugin.Job, opts *option.V
 
 func (s *source) isCDC() bool { return strings.HasSuffix(s.name, "-CDC") }
 
+const schemaChangesKey = "schema-changes.enabled"
+
 // announcesSchemaChanges reports whether the connector has an option for events that announce them.
 func (s *source) announcesSchemaChanges() bool {
 	return s.name == "MySQL-CDC" || s.name == "Oracle-CDC"
@@ -70,8 +72,9 @@ func (s *source) risks() (found []report.Difference) {
 			Cause:  "SeaTunnel's CDC sources may lose the rest of a statement's changes at a restore",
 			Remedy: "set exactly_once = true in the source"})
 	}
-	if hasChosenColumns := s.options.Lookup("schema") != nil; !hasChosenColumns && !s.announcesSchemaChanges() {
-		found = append(found, report.Difference{Code: report.SchemaDiffers, Origin: report.Predicted, Strict: report.PassesStrict,
+	isMuted := !s.announcesSchemaChanges() || strings.EqualFold(textOf(s.options, schemaChangesKey), "false")
+	if hasChosenColumns := s.options.Lookup("schema") != nil; !hasChosenColumns && isMuted {
+		found = append(found, report.Difference{Code: report.SchemaDiffers, Strict: report.PassesStrict,
 			Cause:  "the hosted source does not announce schema changes, so it leaves out the columns that are added while it runs",
 			Remedy: "after adding a column, start the job anew into an empty target"})
 	}
@@ -81,11 +84,11 @@ func (s *source) risks() (found []report.Difference) {
 // askForSchemaChanges turns on the events at which the job stops, unless the job file decides. Without them, a source drops the values
 // of a new column silently. The option has another name from SeaTunnel 2.3.9 on, and other sources lack it.
 func (s *source) askForSchemaChanges() {
-	const newKey, oldKey = "schema-changes.enabled", "include.schema.changes"
-	if !s.announcesSchemaChanges() || s.options.Lookup(newKey) != nil || bytes.Contains(conf.JSON(s.options), []byte(oldKey)) {
+	const oldKey = "include.schema.changes"
+	if !s.announcesSchemaChanges() || s.options.Lookup(schemaChangesKey) != nil || bytes.Contains(conf.JSON(s.options), []byte(oldKey)) {
 		return
 	}
-	s.options.Put(newKey, true)
+	s.options.Put(schemaChangesKey, true)
 	if s.options.Get("debezium") == nil {
 		s.options.Put("debezium", conf.ObjectOf())
 	}

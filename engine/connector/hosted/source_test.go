@@ -23,6 +23,7 @@ func TestTheRisksOfCDCSourcesAreReported(t *testing.T) {
 		{"MySQL-CDC", exact, "", nil},
 		{"MySQL-CDC", exact, "saved", []report.Code{report.ChangesMissed}},
 		{"MySQL-CDC", conf.ObjectOf(), "", []report.Code{report.ChangesMissed}},
+		{"MySQL-CDC", conf.ObjectOf("exactly_once", "true", "schema-changes.enabled", "false"), "", []report.Code{report.SchemaDiffers}},
 		{"SqlServer-CDC", exact, "", []report.Code{report.SchemaDiffers}},
 		{"Other-CDC", conf.ObjectOf("exactly_once", "true", "schema", conf.ObjectOf()), "", nil},
 	} {
@@ -31,7 +32,9 @@ func TestTheRisksOfCDCSourcesAreReported(t *testing.T) {
 		r.reportRestart(plugin.Split{At: record.Position{Token: []byte(c.position)}})
 		var got []report.Code
 		for _, d := range append(s.risks(), r.task.Differences.List()...) {
-			got = append(got, d.Code)
+			if d.Treatment().Listed {
+				got = append(got, d.Code)
+			}
 		}
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s %s at %q: got %v, want %v", c.name, conf.JSON(c.options), c.position, got, c.want)

@@ -92,6 +92,7 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 	if err != nil {
 		return w.inTable(table, err)
 	}
+	reportFractions(b, w.session.task.Report)
 	if wasReopened := values.Number() != 0; wasReopened && !w.tables[table].keepsRows {
 		w.session.task.Report(report.Difference{Code: report.TargetDiscards, Origin: report.Predicted,
 			Cause:  "the hosted sink is opened again after each checkpoint, which loses rows if it then overwrites its target",
