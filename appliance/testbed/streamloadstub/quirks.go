@@ -156,6 +156,7 @@ func (s *session) selectRows(statement string) (*mysql.Result, error) {
 		}
 		return at.UTC().Add(s.offset).Format("'" + time.DateTime + "'")
 	})
+	statement = strings.NewReplacer("@@max_allowed_packet", "1048576", "@@sql_mode", "''").Replace(statement)
 	// The stand-in stores states as the texts of these functions. See their pages in docs/sql-manual/sql-functions of Doris,
 	// and docs/en/sql-reference/sql-functions of StarRocks.
 	const asText = "('' || "

@@ -1,12 +1,9 @@
 package streamload
 
 import (
-	"bytes"
-	"slices"
 	"strings"
 
-	"github.com/apache/arrow-go/v18/arrow"
-
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/mysql"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/release"
@@ -14,10 +11,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
-	"seikan/engine/record/textvalue"
 )
-
-var nestedType = lazyregexp.New(`(?i)^(array|map|struct)\b`)
 
 // reportTypes reports the columns of a source table whose values the MySQL port does not deliver as such.
 func (c *connection) reportTypes(job plugin.Job, stored []fit.Column, read *record.Schema) {
@@ -33,7 +27,7 @@ func (c *connection) reportTypes(job plugin.Job, stored []fit.Column, read *reco
 			d.Cause = "the server sends BITMAP, HLL and other aggregate states as null"
 			d.Remedy = "read the table with the Jdbc source and a query that converts the column, " +
 				"as bitmap_to_string does, or leave it out"
-		case nestedType.MatchString(column.Declared):
+		case mysql.NestedType.MatchString(column.Declared):
 			d.Code = report.TypePoorer
 			d.Cause = "nested values are read as text"
 			d.Remedy = "read the table with the Jdbc source and a query that selects the parts of the column, or leave it out"
@@ -57,8 +51,7 @@ func reportFilterZone(job plugin.Job, filter string, read *record.Schema) {
 	}
 }
 
-// reportEscapes reports the nested values whose JSON has escape sequences. Doris parses such a value a second time, in a way
-// that varies between releases, and counts a changed or nulled value as loaded.
+// reportEscapes reports the nested values that Doris may misread.
 func (u *upload) reportEscapes() {
 	if u.product != doris {
 		return
@@ -67,44 +60,10 @@ func (u *upload) reportEscapes() {
 		if u.rows.Table.Find(c.Name).Children == nil {
 			continue
 		}
-		var n int64
 		for _, b := range u.rows.Rows {
-			n += countEscaped(b, i)
-		}
-		if n > 0 {
-			u.report(report.Difference{Code: report.ValuesChanged, Column: c.Name, Count: n,
-				Cause:  "Doris may change or null an ARRAY, MAP or STRUCT that has a text with a quote, backslash or control character",
-				Remedy: "create the table with the type JSON for this column"})
+			dialect.ReportEscapes(b, i, u.report)
 		}
 	}
-}
-
-// countEscaped counts the inserted values of a nested column whose JSON has a backslash.
-func countEscaped(b *record.Batch, column int) (n int64) {
-	if b.Rows() == 0 || !mayNeedEscapes(b.Data.Column(column).Data()) {
-		return 0
-	}
-	values := b.Data.Column(column)
-	var text []byte
-	for row := range b.Rows() {
-		if values.IsNull(row) || b.Kind(row) == record.Delete {
-			continue
-		}
-		text = textvalue.AppendJSONAs(text[:0], b.Schema.Columns[column].Type, values, row, formats)
-		if bytes.IndexByte(text, '\\') >= 0 {
-			n++
-		}
-	}
-	return n
-}
-
-// mayNeedEscapes scans the buffers of all texts in an array, which may have those of other rows, too.
-func mayNeedEscapes(data arrow.ArrayData) bool {
-	if data.DataType().ID() != arrow.STRING {
-		return slices.ContainsFunc(data.Children(), mayNeedEscapes)
-	}
-	texts := data.Buffers()[2]
-	return texts != nil && textvalue.NeedsJSONEscape(texts.Bytes())
 }
 
 // report reports a difference of the load's table.

@@ -145,3 +145,12 @@ func TestCountAndRepair(t *testing.T) {
 		c.has("parts", contract.Numbered(2, 2))
 	})
 }
+
+func TestEscapesThatAnInsertSendsToNestedColumnsAreReported(t *testing.T) {
+	c := standIn(t, "Doris")
+	c.Must(c.create("t", "a ARRAY<STRING>, b STRING", ""))
+	rows := c.Input(`schema { fields { id = bigint, a = "array<string>", b = "array<string>" } }`,
+		`{"id":1,"a":["x"],"b":["x\ny"]}`+"\n"+`{"id":2,"a":["x\ny"],"b":["x\ny"]}`)
+	c.Must(c.Run("run", c.Job("", rows, c.jdbc("database = db, table = t, generate_sink_sql = true")), "-o", "json"))
+	c.Says(`"code": *"values_changed"[^}]*"column": *"a"[^}]*"count": *1\b`)
+}

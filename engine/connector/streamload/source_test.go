@@ -87,3 +87,27 @@ func TestALargeIntStaysANumberOrIsReported(t *testing.T) {
 		c.Says("decimals are stored as string")
 	}
 }
+
+func TestStatesThatAQueryGetsAsNullAreReported(t *testing.T) {
+	both(t, func(t *testing.T, c cluster) {
+		c.Must(c.create("t", "visitors BITMAP, seen HLL, name STRING, tags ARRAY<INT>", ""))
+		c.Must(c.exec("INSERT INTO db.t VALUES (1, NULL, NULL, NULL, NULL), (2, '7,8', 'AA==', NULL, '[1]')"))
+		nulled := func(query string) (columns []string) {
+			factory, _ := plugin.FindSource("Jdbc")
+			opts, problems := factory.Spec.Parse(parse(c.jdbc(fmt.Sprintf("query = %q", query))).Fields[0].Value)
+			job := plugin.Job{Log: plugintest.Task(t, 1).Log, Parallelism: 1, Differences: new(report.Set)}
+			must(factory.New(t.Context(), job, must(opts, problems.Err())))
+			for _, d := range job.Differences.List() {
+				if d.Code == report.ValuesNulled {
+					columns = append(columns, d.Column)
+				}
+			}
+			return columns
+		}
+		all := nulled("SELECT * FROM db.t")
+		converted := nulled("SELECT id, bitmap_to_string(visitors) AS visitors, tags FROM db.t")
+		if fmt.Sprint(all) != "[seen visitors]" || converted != nil {
+			t.Errorf("reported columns: %v, and %v after a conversion", all, converted)
+		}
+	})
+}

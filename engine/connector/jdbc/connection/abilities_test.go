@@ -32,8 +32,8 @@ func TestAbilitiesOfProducts(t *testing.T) {
 			"Filterer Redefiner TriggerHider TypeSubstituter Widener",
 		jdbcurl.TiDB:      likeMySQL + "TableFitter",
 		jdbcurl.OceanBase: likeMySQL + "TableFitter",
-		jdbcurl.Doris:     likeMySQL + "OpaqueTyper TableShaper",
-		jdbcurl.StarRocks: likeMySQL + "OpaqueTyper TableShaper",
+		jdbcurl.Doris:     likeMySQL + "NestedParser OpaqueTyper TableShaper",
+		jdbcurl.StarRocks: likeMySQL + "NestedParser OpaqueTyper TableShaper",
 	} {
 		wantAbilities(t, ServerDialect(&jdbcurl.Target{Product: product}), want)
 	}

@@ -16,6 +16,7 @@ type Abilities struct {
 	ExactTyper   ExactTyper
 	DynamicTyper DynamicTyper
 	OpaqueTyper  OpaqueTyper
+	NestedParser NestedParser
 	MisfitFinder MisfitFinder
 
 	// Reading.
@@ -70,6 +71,7 @@ func Resolve(d Dialect) Abilities {
 	a.ExactTyper, _ = d.(ExactTyper)
 	a.DynamicTyper, _ = d.(DynamicTyper)
 	a.OpaqueTyper, _ = d.(OpaqueTyper)
+	a.NestedParser, _ = d.(NestedParser)
 	a.MisfitFinder, _ = d.(MisfitFinder)
 	a.QuickCatalog, _ = d.(QuickCatalog)
 	a.Sampler, _ = d.(Sampler)

@@ -15,6 +15,9 @@ type OpaqueTyper interface {
 	Opaque(c record.Column) bool
 	// RefusesOrder reports whether the server refuses the ORDER BY of a query, without running the query.
 	RefusesOrder(ctx context.Context, conn *sql.Conn, query string) bool
+	// SendsNull reports whether the server sends null for a value of an expression that is not null. from is what follows FROM.
+	// The server gives up after a few seconds.
+	SendsNull(ctx context.Context, conn *sql.Conn, expr, from string) (bool, error)
 }
 
 // Bridged is a dialect behind a JDBC driver, of which the connector assumes only what all such databases can do. Statements have one row and

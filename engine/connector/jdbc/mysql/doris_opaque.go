@@ -14,13 +14,18 @@ import (
 	"seikan/engine/record"
 )
 
-var _ dialect.OpaqueTyper = dorisDialect{}
+var (
+	_ dialect.OpaqueTyper  = dorisDialect{}
+	_ dialect.NestedParser = dorisDialect{}
+)
 
 const stateTypes = "bitmap|hll|quantile_state|percentile|agg_state"
 
 var (
 	// stateType matches the types that hold the state of an aggregate function.
 	stateType = lazyregexp.New(`(?i)^(` + stateTypes + `)\b`)
+	// NestedType matches the nested types of Doris and StarRocks.
+	NestedType = lazyregexp.New(`(?i)^(array|map|struct)\b`)
 	// unsortableType matches the types that ORDER BY refuses.
 	unsortableType = lazyregexp.New(`(?i)^(jsonb?|variant|array|map|struct|varbinary|` + stateTypes + `)\b`)
 	// refusedOrder matches the errors for them.
@@ -65,4 +70,16 @@ func (d dorisDialect) RefusesOrder(ctx context.Context, conn *sql.Conn, query st
 	err := dialect.Scan(ctx, conn, d, "EXPLAIN "+query, func([]any) {})
 	e, fromServer := errors.AsType[*mysql.MySQLError](err)
 	return fromServer && refusedOrder.MatchString(e.Message)
+}
+
+// SendsNull implements dialect.OpaqueTyper.
+func (d dorisDialect) SendsNull(ctx context.Context, conn *sql.Conn, expr, from string) (isNull bool, _ error) {
+	query := "SELECT /*+ SET_VAR(query_timeout = 10) */ " + expr + " FROM " + from + " WHERE " + expr + " IS NOT NULL LIMIT 1"
+	err := dialect.Scan(ctx, conn, d, query, func(row []any) { isNull = row[0] == nil })
+	return isNull, err
+}
+
+// MisreadsEscapes implements dialect.NestedParser.
+func (d dorisDialect) MisreadsEscapes(stored record.Column) bool {
+	return d.target.Product == jdbcurl.Doris && NestedType.MatchString(stored.Source)
 }

@@ -104,7 +104,13 @@ func (w *tableWriter) adapt(info *dialect.TableInfo) error {
 	if err := w.target().checkZone(w.conn, info); err != nil {
 		return err
 	}
+	wasUnknown := w.s.Info == nil
 	err := w.setInfo(info)
+	if wasUnknown { // add could not check these rows
+		for _, b := range w.pending {
+			w.s.reportEscapes(b, w.task.Report)
+		}
+	}
 	w.described = true
 	w.routingRead = time.Now()
 	w.alterationsOf = nil

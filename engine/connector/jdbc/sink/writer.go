@@ -211,6 +211,7 @@ func (w *writer) add(table int, b *record.Batch) {
 		b.Meta = nil
 	}
 	b.Retain()
+	t.s.reportEscapes(b, w.task.Report)
 	b = t.s.rekeyed(b)
 	t.pending = append(t.pending, b)
 	w.arrivals = append(w.arrivals, bufferedBatch{table: t, batch: b, window: w.window})

@@ -126,6 +126,9 @@ func (s *Source) describe(ctx context.Context, conn *sql.Conn, job plugin.Job, o
 	}
 	s.reportInvisibleColumns(job.Report)
 	s.reportInexactColumns(job.Report)
+	if opts.Owner() == "source Jdbc" { // the sources Doris and StarRocks convert the states in their queries
+		s.reportNulledStates(ctx, conn, job.Report)
+	}
 	s.readVerbatim(job)
 	if err := s.fitTypes(ctx, conn, job); err != nil {
 		return err
