@@ -70,6 +70,9 @@ type TableAction struct {
 	// Targets identifies targets that are plugin.Clearers. With BeginPass and EndPass, it makes the pass a swap: its rows go to a
 	// staging table, which replaces the target at the end.
 	Targets string `json:"targets,omitempty"`
+	// MaxRows is, for the EndPass of a swap that nobody has asked for, the number of the job's own rows in a target. A target that
+	// has more by the time of the switch keeps its rows. Without it, the swap may delete any row.
+	MaxRows *int64 `json:"max_rows,omitempty"`
 }
 
 // ActionKind is what a TableAction does.

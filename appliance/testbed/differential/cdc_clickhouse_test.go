@@ -45,6 +45,11 @@ func TestChangesArriveInClickHouse(t *testing.T) {
 		t.Parallel()
 		swapOnlyOwnTargets(t, clickHouse{address: address, name: "owners"})
 	})
+	t.Run("swap_before_a_late_row", func(t *testing.T) {
+		seeds.Variation(t)
+		t.Parallel()
+		keepLateRow(t, target(t, "", "late"))
+	})
 	t.Run("swap_during_an_upgrade", func(t *testing.T) {
 		seeds.Variation(t)
 		t.Parallel()

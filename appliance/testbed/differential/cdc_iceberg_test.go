@@ -46,6 +46,10 @@ func TestChangesArriveInIceberg(t *testing.T) {
 		t.Parallel()
 		keepForeignColumn(t, target(t, "", ""))
 	})
+	t.Run("swap_before_a_late_row", func(t *testing.T) {
+		t.Parallel()
+		keepLateRow(t, target(t, "", ""))
+	})
 	t.Run("renamed_with_uncommitted_work", func(t *testing.T) {
 		t.Parallel()
 		renameBeforeCommit(t, newServer(t, "postgres", "renamed"), target(t, "", ""))

@@ -202,6 +202,24 @@ func swapOnlyOwnTargets(t *testing.T, to clickHouse) {
 	r.stop(r.running)
 }
 
+// keepLateRow adds a row to the target of a job that was killed just before its swap would have replaced the target.
+func keepLateRow(t *testing.T, to server) {
+	r := newSwapRun(t, "postgres", "CREATE TABLE audit AS SELECT 1 n; ALTER TABLE audit REPLICA IDENTITY FULL", to.url())
+	r.start()
+	r.shows("audit: following")
+	r.equals(to, "audit")
+	r.killAt("switch.before", func() { r.from.run(t, "TRUNCATE audit; INSERT INTO audit VALUES (2)") })
+	other := contract.NewShell(t)
+	other.Must(other.Run("copy", r.from.url(), "--query", "SELECT 9 AS n", strings.TrimSuffix(to.url(), "/")+"/audit", "--yes"))
+	r.start()
+	r.shows("others have added rows")
+	r.Must(hasNumbers(to, "audit", "1 9"))
+	r.Must(r.resync("audit"))
+	r.equals(to, "audit")
+	r.shows("audit: following")
+	r.stop(r.running)
+}
+
 // neverSwap truncates a table whose target the job may not replace.
 func neverSwap(t *testing.T, address string) {
 	for _, name := range []string{"unmirrored", "appended", "shared"} {
@@ -287,6 +305,16 @@ func swapIndexes(t *testing.T, to store) {
 	if found := curl("/visits/_search"); !strings.Contains(found, "checked") {
 		t.Errorf("a swap has erased the user's field: %s", found)
 	}
+	r.Must(r.resync("visits"))
+	equal("visits")
+	curl("/visits/_mapping", "-X", "PUT", "-d", `{"dynamic": false}`)
+	r.from.run(t, "TRUNCATE visits; INSERT INTO visits VALUES ('z')")
+	equal("visits")
+	_, id, _ = strings.Cut(curl("/visits/_search"), `"_id":"`)
+	id, _, _ = strings.Cut(id, `"`)
+	curl("/visits/_update/"+id+"?refresh", "-d", `{"doc": {"unmapped": "checked"}}`)
+	r.from.run(t, "TRUNCATE visits")
+	r.shows("visits: out of sync")
 	r.Must(r.resync("visits"))
 	equal("visits")
 	r.stop(r.running)

@@ -3,6 +3,7 @@ package elasticsearch
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"maps"
 	"net/url"
 	"slices"
@@ -26,44 +27,64 @@ func (s *sink) Clearable() string {
 	return s.Server + "/" + s.Name
 }
 
-// ForeignColumns implements plugin.Clearer. It finds only mapped fields.
+// ForeignColumns implements plugin.Clearer. A search finds only indexed fields, so it reads the documents, unless the mapping
+// rules out other fields. It returns those of the first document that has any.
 func (s *sink) ForeignColumns(ctx context.Context) (names []string, _ error) {
 	t := s.target
-	m, err := t.mappingOf(ctx, s.Name)
+	d, err := t.definitionOf(ctx, s.Name)
 	if err != nil {
 		return nil, err
 	}
+	m := d.mapping()
 	own := slices.Concat(t.table.Names(), m.Meta.Former)
-	for _, name := range slices.Sorted(maps.Keys(m.Properties)) {
-		if slices.ContainsFunc(own, func(column string) bool { return column == name || strings.HasPrefix(column, name+".") }) {
-			continue
+	isForeign := func(name string) bool {
+		return !slices.ContainsFunc(own, func(column string) bool { return column == name || strings.HasPrefix(column, name+".") })
+	}
+	if d.mapsAllFields() && !slices.ContainsFunc(slices.Collect(maps.Keys(m.Properties)), isForeign) {
+		return nil, nil
+	}
+	if err := t.refreshAll(ctx, t.name); err != nil {
+		return nil, err
+	}
+	search := object{"size": 5000, "_source": object{"excludes": own}}
+	err = t.scroll(ctx, retry.Policy{Attempts: 1}, t.name, "5m", search, func(hits []hit) error {
+		for _, h := range hits {
+			if names = h.filledFields(isForeign); names != nil {
+				return errFound
+			}
 		}
-		found, err := t.hasValues(ctx, name)
-		if err != nil {
-			return nil, err
-		}
-		if found {
+		return nil
+	})
+	if errors.Is(err, errFound) {
+		return names, nil
+	}
+	return nil, err
+}
+
+// errFound ends a scroll early.
+var errFound = errors.New("found")
+
+// mapsAllFields reports whether the index maps or refuses each new field of a document.
+func (d definition) mapsAllFields() bool {
+	var root struct {
+		Dynamic string
+		Enabled *bool
+	}
+	err := json.Unmarshal(d.Mappings, &root)
+	return err == nil && root.Enabled == nil && slices.Contains([]string{"", "true", "strict"}, root.Dynamic)
+}
+
+// filledFields returns the sorted names of some fields of a document, as far as they have values.
+func (h hit) filledFields(wanted func(name string) bool) (names []string) {
+	var fields map[string]json.RawMessage
+	_ = json.Unmarshal(h.Source, &fields) // the index may not store its documents
+	for name, value := range fields {
+		if text := string(value); wanted(name) && text != "null" && text != "[]" {
 			names = append(names, name)
 		}
 	}
-	return names, nil
-}
-
-// hasValues reports whether a document stores a field. The server derives an alias or the target of copy_to from other fields.
-func (t *target) hasValues(ctx context.Context, name string) (bool, error) {
-	if err := t.refreshAll(ctx, t.name); err != nil {
-		return false, err
-	}
-	var result struct {
-		Hits struct {
-			Hits []struct {
-				Source map[string]json.RawMessage `json:"_source"`
-			}
-		}
-	}
-	search := object{"size": 1, "_source": []string{name}, "query": object{"exists": object{"field": name}}}
-	err := t.call(ctx, "POST", indexPath(t.name)+"/_search?allow_partial_search_results=false", search, &result)
-	return len(result.Hits.Hits) > 0 && len(result.Hits.Hits[0].Source) > 0, err
+	slices.Sort(names)
+	return names
 }
 
 // SwapKeepsRows implements plugin.Clearer. The server cannot compare two indexes.
@@ -115,18 +136,18 @@ func (s *sink) swap(ctx context.Context, task plugin.Task, action record.TableAc
 		return false, err
 	}
 	if action.Kind != record.Clear {
-		return s.Swap(ctx, task, action, outdated || action.Targets != "")
+		return s.Swap(ctx, task, s, action, outdated || action.Targets != "")
 	}
 	if !outdated {
 		return false, nil
 	}
 	// A TRUNCATE ends the pass that would have mapped the fields, so it is a swap without rows. No pass has a negative number.
 	action = record.TableAction{Kind: record.BeginPass, Pass: -int(task.Now().UnixMilli())}
-	if _, err := s.Swap(ctx, task, action, true); err != nil {
+	if _, err := s.Swap(ctx, task, s, action, true); err != nil {
 		return true, err
 	}
 	action.Kind = record.EndPass
-	return s.Swap(ctx, task, action, true)
+	return s.Swap(ctx, task, s, action, true)
 }
 
 // passIndex is the staging index of a pass, or "" if it has none.

@@ -123,7 +123,7 @@ func rolledBack(m *catalog.Metadata, branch, stream string) (last *catalog.Snaps
 func (c *committer) applyRun(ctx context.Context, e *table.Edit, first step, changes []table.Changes) error {
 	resync := pass{e, passProperty + digest(c.task.JobID, c.branch)}
 	if first.Action != nil {
-		return resync.act(ctx, *first.Action)
+		return c.actUnlessRowsAdded(ctx, resync, *first.Action)
 	}
 	if held, err := resync.hold(ctx, first); held || err != nil {
 		return err

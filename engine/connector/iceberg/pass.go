@@ -12,6 +12,7 @@ import (
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
 
@@ -109,6 +110,30 @@ func (p pass) endSwap(ctx context.Context, state *passState, complete bool) erro
 	p.edit.Add(files...)
 	failpoint.Point("switch.before")
 	return nil
+}
+
+// actUnlessRowsAdded applies an action, but abandons a swap that would delete the rows of others. It counts the snapshot on which
+// the commit depends, so no write can come between. It marks the table, because an error of a committer fails all tables.
+func (c *committer) actUnlessRowsAdded(ctx context.Context, p pass, action record.TableAction) error {
+	if isRepeated := p.edit.Property(p.property) == ""; isRepeated || action.MaxRows == nil {
+		return p.act(ctx, action)
+	}
+	rows, err := table.CountRows(ctx, p.edit.Table, c.branch)
+	if err != nil {
+		return err
+	}
+	if rows <= *action.MaxRows {
+		return p.act(ctx, action)
+	}
+	if c.task.OutOfSync == nil {
+		return savemode.ErrRowsAdded
+	}
+	const reason = "others have added rows during a swap, so the table keeps its old rows until a resync replaces them all"
+	if err := c.task.OutOfSync(ctx, c.input.Table(), reason, true); err != nil {
+		return err
+	}
+	action.Kind = record.AbandonPass
+	return p.act(ctx, action)
 }
 
 // Clearable implements plugin.Clearer.

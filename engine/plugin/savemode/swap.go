@@ -29,8 +29,8 @@ func (w Switcher) SwapObstacle(ctx context.Context) (plugin.Obstacle, error) {
 }
 
 // Swap applies an action of a pass to the staging table. required says that the pass must be a swap. Swap reports whether it
-// is one; the caller applies the actions of other passes.
-func (w Switcher) Swap(ctx context.Context, task plugin.Task, action record.TableAction, required bool) (bool, error) {
+// is one; the caller applies the actions of other passes. target is the sink itself.
+func (w Switcher) Swap(ctx context.Context, task plugin.Task, target plugin.Pruner, action record.TableAction, required bool) (bool, error) {
 	g := w.stager
 	name := g.swapName(task, action.Pass)
 	if action.Kind == record.BeginPass && required {
@@ -47,7 +47,7 @@ func (w Switcher) Swap(ctx context.Context, task plugin.Task, action record.Tabl
 	case action.Kind == record.BeginPass: // it is repeated, and the rows follow the note
 		return true, g.beginSwap(ctx, task, name)
 	case action.Kind == record.EndPass:
-		return true, g.endSwap(ctx, task, name, id)
+		return true, g.endSwap(ctx, task, name, id, func() error { return checkRows(ctx, target, action.MaxRows) })
 	}
 	return true, g.target.DropStaging(ctx, name)
 }
@@ -111,14 +111,14 @@ func (g *stager) beginSwap(ctx context.Context, task plugin.Task, name string) e
 	return task.Notes.Set(ctx, notekey.Swap(task.Action, g.table), name+"\n"+id)
 }
 
-// endSwap switches the target unless that has happened, and drops what remains under the staging name.
-func (g *stager) endSwap(ctx context.Context, task plugin.Task, name, id string) error {
+// endSwap switches the target unless that has happened, and drops what remains under the staging name. lastCheck precedes the switch.
+func (g *stager) endSwap(ctx context.Context, task plugin.Task, name, id string, lastCheck func() error) error {
 	staged, err := g.target.Identify(ctx, name)
 	if err != nil {
 		return err
 	}
 	if staged == id {
-		if err := g.switchUnlessObstructed(ctx, name); err != nil {
+		if err := g.switchUnlessObstructed(ctx, name, lastCheck); err != nil {
 			return refusedSwap(err)
 		}
 	}
@@ -134,7 +134,7 @@ func (g *stager) endSwap(ctx context.Context, task plugin.Task, name, id string)
 }
 
 // switchUnlessObstructed looks for obstacles once more, because the target may have changed during the load.
-func (g *stager) switchUnlessObstructed(ctx context.Context, name string) error {
+func (g *stager) switchUnlessObstructed(ctx context.Context, name string, lastCheck func() error) error {
 	obstacle, err := g.obstacle(ctx, false)
 	if err != nil {
 		return err
@@ -142,7 +142,25 @@ func (g *stager) switchUnlessObstructed(ctx context.Context, name string) error 
 	if obstacle.Exists() {
 		return Refused(obstacle)
 	}
+	if err := lastCheck(); err != nil {
+		return err
+	}
 	return g.switchTo(ctx, name)
+}
+
+// ErrRowsAdded is the error of a swap whose target has more rows than record.TableAction.MaxRows.
+var ErrRowsAdded = retry.Permanent(advice.Errorf("the target keeps its old rows, because others have added rows during its swap; "+
+	"move those elsewhere if you need them, and %s", advice.Do(advice.Resync, "resync the table")))
+
+func checkRows(ctx context.Context, target plugin.Pruner, maxRows *int64) error {
+	if maxRows == nil {
+		return nil
+	}
+	rows, err := target.CountRows(ctx)
+	if err == nil && rows > *maxRows {
+		return ErrRowsAdded
+	}
+	return err
 }
 
 // refusedSwap turns Refused into the failure of the table, and returns other errors unchanged.

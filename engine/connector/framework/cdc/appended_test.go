@@ -117,6 +117,12 @@ func TestASwapEndsOnlyIfTheJobExplainsTheRowsOfTheTarget(t *testing.T) {
 		if s := next.States["t"]; err != nil || (s.Pass != 0) != ends || (s.Differs == "") != ends || !e.offersSwap("t") {
 			t.Errorf("%s: the swap should end: %t, but the state is %+v, %v", name, ends, s, err)
 		}
+		if ends {
+			e.finishPass(next, "t")
+			if limit := next.Actions[0].MaxRows; (limit == nil) != sent.Waived || (limit != nil && *limit != 3) {
+				t.Errorf("%s: the swap ends with %+v", name, next.Actions)
+			}
+		}
 	}
 }
 

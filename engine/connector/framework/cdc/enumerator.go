@@ -59,14 +59,16 @@ type enumerator struct {
 	log      *slog.Logger
 	keeper   *logKeeper
 
-	confirmed bool            // Replica.AwaitPrimary has succeeded
-	swappable map[string]bool // by table, the last result of canSwap
-	excluding string          // see noteExclusions
+	confirmed bool             // Replica.AwaitPrimary has succeeded
+	swappable map[string]bool  // by table, the last result of canSwap
+	ownRows   map[string]int64 // by table, see limitSwap
+	excluding string           // see noteExclusions
 	progress
 }
 
 func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
 	e := &enumerator{source: s, task: task, log: cmp.Or(task.Log, slog.New(slog.DiscardHandler)), swappable: map[string]bool{}}
+	e.ownRows = map[string]int64{}
 	e.keeper = &logKeeper{attempt: task.Attempt}
 	s.keeper.Store(e.keeper)
 	if state == nil {

@@ -88,7 +88,9 @@ func (e *enumerator) finishPass(next *section, table string) {
 	after := before.finished()
 	next.States.set(table, after)
 	delete(next.From.Pages, table)
-	next.Actions = append(next.Actions, passActions(table, before, after, true)...)
+	actions := passActions(table, before, after, true)
+	e.limitSwap(table, actions)
+	next.Actions = append(next.Actions, actions...)
 	if before.Cause != "" {
 		report.LogStep(e.log, "the table is copied", "table", table, "cause", before.Cause)
 	}

@@ -147,7 +147,11 @@ func (e *enumerator) reviewOwnership(ctx context.Context, next *section, in inci
 	case requested:
 	case !e.owns(name) || in.Failed:
 		return nil
-	case in.Edited || in.Effect&Drops != 0 || e.keepsDroppedValues(next, name):
+	case in.Edited:
+		_, err := e.canSwap(ctx, name) // a request may still swap it
+		e.disown(next, name)
+		return err
+	case in.Effect&Drops != 0 || e.keepsDroppedValues(next, name):
 		e.disown(next, name)
 		return nil
 	}

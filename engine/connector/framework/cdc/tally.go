@@ -7,6 +7,7 @@ import (
 
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/record"
 )
 
 // Other jobs and users may write to an owned target (swap.go) at any time. So the job counts the rows that it sends there, and
@@ -102,6 +103,7 @@ func (e *enumerator) mayBeginSwap(ctx context.Context, table string) (bool, erro
 // cannot be checked when the swap is decided, because the plan may then be older than the table.
 func (e *enumerator) mayEndSwap(ctx context.Context, table string, pass int) (bool, error) {
 	sent := e.Sent[table]
+	delete(e.ownRows, table)
 	return e.allowSwap(ctx, table, func(target plugin.Clearer) (bool, error) {
 		columns, err := target.ForeignColumns(ctx)
 		if err != nil {
@@ -123,8 +125,21 @@ func (e *enumerator) mayEndSwap(ctx context.Context, table string, pass int) (bo
 		if !owns && err == nil {
 			e.log.Warn(heldForRows, "table", table, "rows", rows, "sent", sent.Min)
 		}
+		e.ownRows[table] = max(e.ownRows[table], rows)
 		return owns, err
 	})
+}
+
+// limitSwap gives the actions that end a swap the row count that mayEndSwap has just accepted. The writers apply them later,
+// possibly after a restore.
+func (e *enumerator) limitSwap(table string, actions []record.TableAction) {
+	rows, counted := e.ownRows[table]
+	delete(e.ownRows, table)
+	for i, a := range actions {
+		if counted && a.Targets != "" {
+			actions[i].MaxRows = &rows
+		}
+	}
 }
 
 // allowSwap reports whether a user has asked for the swap of a table, or all its targets pass a check.

@@ -30,7 +30,7 @@ func (w *Writer) Act(ctx context.Context, table int, action record.TableAction) 
 	keys := s.workTable("keys", w.task.JobID, action.Pass)
 	err := retry.Outage(w.task.Log).Do(ctx, func() error {
 		if action.Kind != record.Clear {
-			if swapped, err := s.Swap(ctx, w.task, action, action.Targets != ""); swapped || err != nil {
+			if swapped, err := s.Swap(ctx, w.task, s, action, action.Targets != ""); swapped || err != nil {
 				return err
 			}
 		}
