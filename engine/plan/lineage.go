@@ -178,8 +178,8 @@ func (b *builder) warnOfFixedColumns(plan *Plan) {
 			at = p.Transforms[i].Options.Pos()
 		}
 		b.problems.Add(conf.Diagnostic{Pos: at, Warning: true, Origin: report.Predicted,
-			Help: "the job stops at the first change of columns; to follow them, merge the tables with the option " +
-				"table of a Jdbc sink"}.
+			Help: "the job stops at the first change of columns; to follow them, replace this merge with the option table of a " +
+				"Jdbc sink; to keep the columns of the target, set schema-changes.policy = discard in the source"}.
 			Saying("schema changes cannot pass %s, which merges tables", advice.Vertex(p.Merges())))
 	}
 }

@@ -140,7 +140,7 @@ func (e *enumerator) logTransition(in incident, before, after tableState) {
 	name := in.Table
 	help := advice.Do(advice.Resync, "seikan job resync copies it again")
 	if after.Leftover != "" && len(e.task.Targets().Prunes(name)) == 0 && !e.offersSwap(name) {
-		help = advice.New("%s, but cannot delete rows from this target", help)
+		help = advice.New("%s; that cannot delete rows from this target, so if the source has lost any, start the job anew into an empty one", help)
 	} else if after.Differs == keptRows {
 		help = advice.New("%s, without --keep-rows", help).For(advice.Console, "%s", help)
 	}
@@ -149,6 +149,9 @@ func (e *enumerator) logTransition(in incident, before, after tableState) {
 	}
 	if in.Misfit {
 		help = misfitAdvice
+	}
+	if in.Effect&Drops != 0 {
+		help = advice.New("remove the table from the job, which leaves its rows in the target; if it returns to the source instead, %s", help)
 	}
 	switch {
 	case after.Failure != "" && before.Failure == "":
