@@ -4,8 +4,11 @@ package wholedatabase
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 func TestP15CustomSQLDeletesNoRowsThatTheJobHasYetToRead(t *testing.T) {
@@ -146,6 +149,57 @@ func TestP15CustomSQLDeletesNoSourceRowsThroughOtherStatements(t *testing.T) {
 				seikan(t, t.TempDir(), 0, "run", deleting(t, d, customSQL, query))
 			}
 			d.expect("SELECT * FROM prices ORDER BY season", "1 10, 2 10")
+		})
+	}
+}
+
+func TestP15CustomSQLIsRolledBackIfTheSourceLosesRows(t *testing.T) {
+	t.Parallel()
+	const (
+		direct   = "SELECT 2 AS season, price FROM prices WHERE season = 1"
+		combined = "SELECT 2 AS season, price FROM everything"
+		undone   = "that the source has yet to read, so it was rolled back"
+	)
+	type refusal struct{ customSQL, query, message string }
+	inAll := []refusal{{"DELETE FROM prices WHERE season = 1", combined, undone}}
+	inserting := refusal{"DELETE FROM prices; INSERT INTO prices VALUES (0, 0)", direct, undone}
+	inMySQL := []refusal{{"CALL clear('prices')", direct, undone}, {"CALL renew()", direct, "would truncate or drop"}}
+	const mySQLRoutines = `DELIMITER //
+		CREATE PROCEDURE clear(name text) BEGIN SET @s = concat('DELETE FROM ', name); PREPARE s FROM @s; EXECUTE s; END//
+		CREATE PROCEDURE renew() BEGIN TRUNCATE prices; INSERT INTO prices VALUES (0, 0); END//
+		CREATE PROCEDURE tidy() BEGIN DELETE FROM prices WHERE season = 2; TRUNCATE archive; END//
+		DELIMITER ;
+		DO 0`
+	for kind, c := range map[string]struct {
+		routines string
+		refused  []refusal
+		harmless string
+	}{
+		"postgres": {
+			`CREATE PROCEDURE clear(name text) LANGUAGE plpgsql AS $$ BEGIN EXECUTE 'TRUNCATE ' || name; END $$;
+			CREATE PROCEDURE clear(n int) LANGUAGE sql AS 'DELETE FROM prices WHERE season = n'`,
+			[]refusal{{"CALL clear('prices'::text)", direct, undone}, {"CALL clear(1)", direct, undone}}, "CALL clear(2); COMMIT",
+		},
+		"mysql":   {mySQLRoutines, inMySQL, "CALL tidy()"},
+		"mariadb": {mySQLRoutines, inMySQL, "CALL clear('prices WHERE season = 2')"},
+		"sqlite":  {"", []refusal{inserting}, "DELETE FROM prices WHERE season = 2"},
+	} {
+		t.Run(kind, func(t *testing.T) {
+			if kind == "mysql" {
+				seeds.Variation(t)
+			}
+			t.Parallel()
+			d := newDatabase(t, kind, `CREATE TABLE prices (season int, price int); INSERT INTO prices VALUES (1, 10), (2, 0);
+				CREATE TABLE offers (price int); INSERT INTO offers VALUES (5); CREATE TABLE archive (price int);
+				CREATE VIEW everything AS SELECT price FROM prices WHERE season = 1 UNION SELECT price FROM offers`)
+			d.run(c.routines)
+			for _, r := range slices.Concat(inAll, c.refused) {
+				contains(t, seikan(t, t.TempDir(), 1, "run", deleting(t, d, r.customSQL, r.query)), r.message)
+				d.expect("SELECT * FROM prices ORDER BY season", "1 10, 2 0")
+			}
+			seikan(t, t.TempDir(), 3, "run", ownDatabaseJob(t, d, combined, "data_save_mode = DROP_DATA"))
+			seikan(t, t.TempDir(), 0, "run", deleting(t, d, c.harmless, combined))
+			d.expect("SELECT * FROM prices ORDER BY season, price", "1 10, 2 5, 2 10")
 		})
 	}
 }

@@ -33,6 +33,7 @@ type preparation struct {
 
 	hasRows        map[string]bool // by input table, see probeRows
 	incompleteList string          // see schema.Table
+	ownInput       *ownInput       // may be nil
 }
 
 // PrepareTables implements plugin.JoinedPreparer. With a ledger, the save modes take effect once per run, no matter how often it is
@@ -95,6 +96,11 @@ func (p *preparation) run(ctx context.Context, j *joined, sinks []*sink, warnsOf
 			return err
 		}
 		p.ledger = kept
+		if !p.task.DryRun {
+			if p.ownInput, err = j.findOwnInput(ctx, p.conn); err != nil {
+				return err
+			}
+		}
 		if err := p.prepareAll(ctx, sinks); err != nil {
 			return err
 		}
@@ -343,6 +349,7 @@ func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.Ta
 	prepared.redefined = p.task.Redefined
 	prepared.Report = p.task.Report
 	prepared.IncompleteList = p.incompleteList
+	prepared.ownInput = p.ownInput
 	s = &prepared
 	if s.own == nil && (s.modes.Recreates() || (info == nil && s.modes.Creates())) {
 		s.reportDefaults(p.task)

@@ -19,7 +19,7 @@ import (
 // by input table.
 func (s *sink) applySaveModes(ctx context.Context, conn *sql.Conn, task plugin.Task, info *dialect.TableInfo, probed map[string]bool) error {
 	if s.own != nil { // the job names no table, so only custom_sql applies
-		return s.execute(ctx, conn, s.customSQL)
+		return s.runCustomSQL(ctx, conn)
 	}
 	exists := info != nil
 	if s.dry && !exists && s.creator != nil {
@@ -43,7 +43,7 @@ func (s *sink) applySaveModes(ctx context.Context, conn *sql.Conn, task plugin.T
 	}
 	switch plan.Data {
 	case savemode.RunCustomSQL:
-		return s.execute(ctx, conn, s.customSQL)
+		return s.runCustomSQL(ctx, conn)
 	case savemode.DeleteRows:
 		return s.truncate(ctx, conn)
 	case savemode.RequireEmpty:

@@ -88,7 +88,8 @@ type sink struct {
 	modes       savemode.Modes
 	switcher    savemode.Switcher // see bridged.go
 	customSQL   string
-	evolves     bool // see Evolve
+	ownInput    *ownInput // nil except while the save modes of a run are applied, see custom_sql.go
+	evolves     bool      // see Evolve
 	constraints bool
 	plainTables bool // the job file turns create_constraints off
 	block       *block

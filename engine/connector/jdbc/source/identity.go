@@ -117,6 +117,9 @@ func (s *Source) readTables(ctx context.Context, conn *sql.Conn, effect Effect) 
 			continue
 		}
 		behind, err := s.tablesBehind(ctx, conn, t, effect != Replaces)
+		if deletes := effect == Replaces || effect == Empties; deletes && err == nil {
+			behind, err = s.withTablesOfViews(ctx, conn, behind)
+		}
 		if err != nil && s.dialect.Classify(err) != dialect.Permanent { // the reader reports a wrong query
 			return nil, err
 		}
@@ -142,6 +145,27 @@ func (s *Source) tablesBehind(ctx context.Context, conn *sql.Conn, t *table, wit
 		}
 	}
 	return s.dialect.Used(ctx, conn, "SELECT * FROM "+t.from, false)
+}
+
+// withTablesOfViews adds the tables behind the views that a plan names. MySQL names those with a union or an aggregate.
+func (s *Source) withTablesOfViews(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]record.TablePath, error) {
+	if s.dialect.Traits().Flavor != sqltext.MySQL {
+		return paths, nil
+	}
+	const ask = "SELECT view_definition FROM information_schema.views WHERE table_schema = ? AND table_name = ?"
+	for i := 0; i < len(paths); i++ {
+		var definition string
+		var used []record.TablePath
+		err := dialect.Texts(ctx, conn, s.dialect, ask, []any{paths[i].Database, paths[i].Table}, func(row []string) { definition = row[0] })
+		if definition != "" && err == nil {
+			used, err = s.dialect.Used(ctx, conn, definition, false)
+		}
+		if err != nil && !retry.IsPermanent(err) { // the user may read only the view
+			return paths, err
+		}
+		paths = append(paths, slices.DeleteFunc(used, func(path record.TablePath) bool { return slices.Contains(paths, path) })...)
+	}
+	return paths, nil
 }
 
 func tableIDs(ctx context.Context, conn *sql.Conn, d dialect.Dialect, paths []record.TablePath) ([]string, error) {

@@ -33,6 +33,16 @@ func (s *Source) ReadsRows(ctx context.Context, stored record.TablePath, deletio
 	return reads, err
 }
 
+// FromClauses returns what follows FROM in a query for all rows of each table, except for those that a command reads.
+func (s *Source) FromClauses() (clauses []string) {
+	for _, t := range s.tables {
+		if t.command == "" {
+			clauses = append(clauses, t.from)
+		}
+	}
+	return clauses
+}
+
 func (s *Source) anyHasRows(ctx context.Context, conn *sql.Conn, subqueries []string) (found bool, _ error) {
 	for _, subquery := range subqueries {
 		err := dialect.Scan(ctx, conn, s.dialect, s.dialect.First("SELECT 1 FROM "+subquery+" probe", 1), func([]any) { found = true })

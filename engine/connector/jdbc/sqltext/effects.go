@@ -44,6 +44,16 @@ func EmptiedTables(script Tokens) (names []Tokens) {
 	return names
 }
 
+// TruncatedTables returns the names of the tables that a script truncates or drops, even if it fills them again.
+func TruncatedTables(script Tokens) (names []Tokens) {
+	for _, statement := range script.statements() {
+		if !statement.At(0).Is("DELETE") {
+			names = append(names, emptiedBy(statement)...)
+		}
+	}
+	return names
+}
+
 func emptiedBy(statement Tokens) (names []Tokens) {
 	deletesAll := statement.At(0).Is("DELETE") && statement.Find("WHERE", "JOIN", "LIMIT") == len(statement)
 	drops := statement.At(0).Is("DROP") && statement.At(1).Is("TABLE")
