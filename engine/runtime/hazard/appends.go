@@ -31,17 +31,17 @@ func ReportAppends(ctx context.Context, p *plan.Pipeline, sink *plan.SinkNode, t
 		return
 	}
 	at := place{p, plan.Target{Sink: slices.Index(p.Sinks, sink), Table: table}}
-	reruns.guard.reportLeftRows(sink, table, task)
+	reruns.guard.reportLeftRows(ctx, sink, table, task)
 	logUnknown(ctx, task.Log, reruns.report(ctx, at, task))
 }
 
 // reportLeftRows reports that a table may get the rows of an unfinished run again, unless the user has agreed to that.
-func (g *Guard) reportLeftRows(sink *plan.SinkNode, table int, task plugin.Task) {
+func (g *Guard) reportLeftRows(ctx context.Context, sink *plan.SinkNode, table int, task plugin.Task) {
 	if g.found == nil || g.Intent.Confirmed {
 		return
 	}
 	for _, t := range g.found.targets {
-		if t.left == nil || t.sink != sink || !slices.Contains(t.group.Tables, table) {
+		if t.left == nil || t.sink != sink || !slices.Contains(t.group.Tables, table) || !keepsOldRows(ctx, sink, table) {
 			continue
 		}
 		task.Report(report.Difference{
@@ -112,6 +112,15 @@ func keepsRepeats(sink *plan.SinkNode, table int) bool {
 // appends reports whether a table gets its rows in addition to the old ones.
 func appends(ctx context.Context, sink *plan.SinkNode, table int) bool {
 	return keepsRepeats(sink, table) && !replaces(ctx, sink.Tables[table])
+}
+
+// keepsOldRows reports whether a table appends, and is not known to be empty.
+func keepsOldRows(ctx context.Context, sink *plan.SinkNode, table int) bool {
+	if !appends(ctx, sink, table) {
+		return false
+	}
+	rows, err := countRows(ctx, sink.Tables[table])
+	return err != nil || rows > 0
 }
 
 func appendsAny(ctx context.Context, sink *plan.SinkNode) bool {

@@ -106,7 +106,8 @@ func (g *Guard) findLeftRows(ctx context.Context, t *target, past history) (left
 		if isLoad {
 			repeats, err = g.repeats(ctx, earlier)
 		} else if earlier.SameJob == g.sameJob() {
-			repeats = earlier.record.Rows > 0 && !t.replaces && !t.isEmpty(ctx)
+			keepsRows := func(table int) bool { return keepsOldRows(ctx, t.sink, table) }
+			repeats = earlier.record.Rows > 0 && slices.ContainsFunc(t.group.Tables, keepsRows)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("find out whether job %s has left rows of this input: %w", earlier.JobID, err)

@@ -106,6 +106,9 @@ func (g *Guard) meetMask(ctx context.Context, f *maskFacts, e exposure, m mask) 
 		return nil, err
 	}
 	f.expose(e)
+	if g.Jobs == nil {
+		return append(ended, e.columns...), nil
+	}
 	run, err := g.Jobs.Job(ctx, e.job)
 	if stillMasks := err == nil && !run.Status.Ended() && e.job != g.JobID; stillMasks {
 		return ended, nil
@@ -139,7 +142,7 @@ func (g *Guard) judgeExposure(ctx context.Context, e exposure, m mask) (exposure
 	switch {
 	case isEditedFile, consents, feedsDecide, e.route.isEmpty(ctx, g.Intent):
 		return exposureAllowed, nil
-	case isOwn:
+	case isOwn, g.Jobs == nil:
 		return exposureRefused, nil
 	}
 	if isNew, err := g.isNew(ctx); err != nil || !isNew {
