@@ -65,7 +65,7 @@ func (s *Service) buildRun(ctx context.Context, file *job.File, same submit.Iden
 		return p, err
 	}
 	if asksForOtherForms(file, last) {
-		return p, refuseMixedTimes(ctx, p, last.Zone)
+		return p, s.refuseMixedTimes(ctx, p, same)
 	}
 	if !continues && !addsLocalTimes(ctx, p) {
 		return p, nil
@@ -79,13 +79,18 @@ func (s *Service) buildRun(ctx context.Context, file *job.File, same submit.Iden
 	return p, nil
 }
 
-// refuseMixedTimes returns an error if a job would add local times to a table in which its last run has used another SeaTunnel zone.
-func refuseMixedTimes(ctx context.Context, p *plan.Plan, lastZone string) error {
-	before, now := zoneOfLocalTimes(lastZone), zoneOfLocalTimes(p.Env.SeaTunnelZone())
-	if before == now || !addsLocalTimes(ctx, p) {
-		return nil
+// refuseMixedTimes returns an error if a job would add local times to a table in which it has last written those of another zone.
+func (s *Service) refuseMixedTimes(ctx context.Context, p *plan.Plan, same submit.Identity) error {
+	run, hasWritten, err := s.State.LastRun(ctx, same.Name, same.File, state.WritingRuns)
+	if err != nil || !hasWritten {
+		return err
 	}
-	mixed := conf.Diagnostic{Help: "undo the change of env, or empty the table and copy all rows again; to mix the times anyway, give the job another name"}
+	zone, _, err := s.State.SeaTunnelZone(ctx, run.ID)
+	before, now := zoneOfLocalTimes(zone), zoneOfLocalTimes(p.Env.SeaTunnelZone())
+	if err != nil || before == now || !addsLocalTimes(ctx, p) {
+		return err
+	}
+	mixed := conf.Diagnostic{Help: "undo the change of env, or empty the table and copy all rows again"}
 	return conf.Diagnostics{mixed.Saying("the job would add local times of %s to a table in which its last run has written those of %s", now, before)}
 }
 
