@@ -51,11 +51,11 @@ func (p prober) pushed() string { return p.task.Pushdown[p.table.schema.Table()]
 // newest returns up to n of the greatest values above low and up to high, the greatest first. Both limits may be nil. reaches says
 // that there is a value of at least low.
 func (p prober) newest(ctx context.Context, low, high *storedValue, n int64) (values []*storedValue, reaches bool, _ error) {
-	return p.newestWithin(ctx, bounds{From: low, To: high, UpTo: true}, n)
+	return p.newestWithin(ctx, bounds{From: low, To: high, UpTo: true}, "", n)
 }
 
-// newestWithin is newest for the values above b.From that are within bounds.
-func (p prober) newestWithin(ctx context.Context, b bounds, n int64) (values []*storedValue, reaches bool, _ error) {
+// newestWithin is newest for the values above b.From that are within bounds, and whose rows meet a condition unless that is "".
+func (p prober) newestWithin(ctx context.Context, b bounds, condition string, n int64) (values []*storedValue, reaches bool, _ error) {
 	d, low := p.source.dialect, b.From
 	isAbove := "1"
 	var args []any
@@ -63,7 +63,7 @@ func (p prober) newestWithin(ctx context.Context, b bounds, n int64) (values []*
 		isAbove = fmt.Sprintf("CASE WHEN %s > %s THEN 1 ELSE 0 END", p.column(), d.Compared(1, p.table.columnOf(*p.table.column)))
 		args = append(args, low.v)
 	}
-	where, more := p.where(b, len(args)+1)
+	where, more := p.where(b, len(args)+1, condition)
 	selected := p.column()
 	if !d.Traits().Typed { // the driver would convert the value by the declared type
 		selected = d.Selected(selected, p.table.columnOf(*p.table.column))

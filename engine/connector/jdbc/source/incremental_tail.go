@@ -68,7 +68,7 @@ func (a *advance) checkTail(ctx context.Context) error {
 	if readsMore := a.table.overlap != 0 && compareValues(end, before.To) < 0; !readsMore {
 		end = before.To
 	}
-	values, _, err := a.newestWithin(ctx, bounds{From: before.From, To: end}, trailingRows)
+	values, _, err := a.newestWithin(ctx, bounds{From: before.From, To: end}, a.pushed(), trailingRows)
 	if err == nil && !before.hasAll(values) {
 		a.addGap(appearedBelow)
 	}
@@ -90,7 +90,7 @@ func (a *advance) noteTail(ctx context.Context) error {
 			return err
 		}
 	}
-	values, _, err := a.newestWithin(ctx, bounds{To: next.To}, trailingRows)
+	values, _, err := a.newestWithin(ctx, bounds{To: next.To}, "", trailingRows) // a filter could need a long scan
 	if len(values) == trailingRows {
 		next.From = values[trailingRows-1]
 	}
