@@ -47,6 +47,9 @@ func (r reencoder) encode(ctx context.Context, c *bulk.Change) (bulk.Change, err
 	if err != nil {
 		return bulk.Change{}, err
 	}
+	if d.mapping.index == "" { // the user may see only the alias
+		return bulk.Change{Data: c.Data, Replies: c.Replies, Absent: c.Absent}, nil
+	}
 	again := d.encodeAgain(c)
 	if again.Also == nil {
 		return again, nil
@@ -112,11 +115,11 @@ func (s *sender) followRollover(ctx context.Context, alias string, byID map[stri
 		}
 		first.sink.layouts.remove(alias)
 		d, err := encoder.documentsFor(ctx, first)
+		if seesOnlyAlias := retry.IsPermanent(err) || (err == nil && d.mapping.index == ""); seesOnlyAlias {
+			continue
+		}
 		if err != nil {
 			return err
-		}
-		if d.mapping.index == "" { // the user may see only the alias
-			continue
 		}
 		again, err := encoder.encode(ctx, c)
 		if err != nil {
