@@ -74,7 +74,10 @@ func (r *Revision) readsFiles() bool {
 	return r.cfg.Pipeline.Source.Factory.Spec.Find("discovery_mode") != nil
 }
 
-// hasVersions reports whether the source is known to have older rows with the key of a target.
+// versionsWithin limits the scan of hasVersions.
+const versionsWithin = 30 * time.Second
+
+// hasVersions reports whether the source has older rows with the key of a target, or is too large to tell.
 func (r *Revision) hasVersions(ctx context.Context, shared sharedTarget) bool {
 	p := r.cfg.Pipeline
 	var columns []string
@@ -86,11 +89,13 @@ func (r *Revision) hasVersions(ctx context.Context, shared sharedTarget) bool {
 	if slices.Contains(columns, "") {
 		columns = nil
 	}
-	has, err := p.Source.HistorySource.HasVersions(ctx, shared.source, columns)
+	limited, cancel := context.WithTimeout(ctx, versionsWithin)
+	defer cancel()
+	has, err := p.Source.HistorySource.HasVersions(limited, shared.source, columns)
 	if err != nil {
 		r.cfg.Task.Log.Debug("the source does not tell whether it has older versions of its rows", "error", err)
 	}
-	return has
+	return has || limited.Err() != nil
 }
 
 // targetsSharedByPeriods returns the targets in which the rows of different periods may replace each other.
