@@ -118,6 +118,13 @@ func (g *stager) endSwap(ctx context.Context, task plugin.Task, name, id string,
 		return err
 	}
 	if staged == id {
+		before, err := g.target.Identify(ctx, "")
+		if err != nil {
+			return err
+		}
+		if hasSwitched := before == id; hasSwitched { // an index keeps its name when the alias moves
+			lastCheck = func() error { return nil }
+		}
 		if err := g.switchUnlessObstructed(ctx, name, lastCheck); err != nil {
 			return refusedSwap(err)
 		}
