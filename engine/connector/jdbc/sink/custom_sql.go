@@ -104,14 +104,15 @@ func (s *sink) runCounted(ctx context.Context, conn *sql.Conn) error {
 	if err != nil || !before.exceed(after) {
 		return err
 	}
-	_ = s.execute(ctx, conn, "ROLLBACK TO SAVEPOINT seikan_custom") // custom_sql may have committed; the counts tell
+	hasCommitted := s.execute(ctx, conn, "ROLLBACK TO SAVEPOINT seikan_custom") != nil
 	restored, err := s.countOwnInput(ctx, conn)
 	if err != nil {
 		return err
 	}
 	target := advice.Plain(s.ownInput.targets[firstGreater(before.targets, after.targets)])
+	mayIgnoreRollback := !s.Dialect.Traits().TransactionalDDL && firstGreater(restored.targets, after.targets) < 0 // as MyISAM does
 	switch {
-	case firstGreater(restored.targets, after.targets) < 0:
+	case hasCommitted, mayIgnoreRollback:
 		return retry.Permanent(advice.Errorf("custom_sql has deleted rows of %s that the source had yet to read, and the database "+
 			"cannot roll that back; restore these rows from a backup, and %s", target, keepSourceRows))
 	case restored.exceed(after):
