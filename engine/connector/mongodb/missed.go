@@ -18,7 +18,7 @@ var (
 	missedDocuments = report.Difference{Code: report.ChangesMissed,
 		Cause:  "a change has reached only one of several documents with its key",
 		Remedy: leaveOneDocument}
-	uncheckedDocuments = report.Difference{Code: report.ChangesMissed, Strict: report.PassesStrict,
+	uncheckedDocuments = report.Difference{Code: report.ChangesMissed, Origin: report.Predicted, Strict: report.PassesStrict,
 		Cause:  "a change reaches only one document, and the server has refused the search for others with its key",
 		Remedy: "create a unique index on the key, and grant the user find and listIndexes"}
 )
