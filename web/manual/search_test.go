@@ -51,6 +51,9 @@ func TestKeywordsLeadToAUsefulSection(t *testing.T) {
 		"export parquet to s3":     "connectors-remote-files#export-to-s3",
 		"auto create target table": "job-files#create-the-target-table",
 		"binlog purged":            "troubleshooting#the-binlog",
+
+		"only new rows since last run": "incremental#copy-only-new-rows",
+		"speed up large table copy":    "jobs#throttle",
 	} {
 		found := Search(question, ShortList)
 		if len(found) == 0 {
