@@ -104,3 +104,18 @@ sink { Jdbc { url = "jdbc:sqlite:%[1]s/shop.db", generate_sink_sql = true, table
 	run("done")
 	b.wantSQLite(loadedIDs, "1")
 }
+
+func TestP17AGrownFileOfAMovedFolderIsReported(t *testing.T) {
+	b := newBench(t)
+	run := func(folder string, repeats bool) {
+		t.Helper()
+		b.repeats(0, repeats, "run", b.file("job.conf", fmt.Sprintf(`env { job.name = load }
+source { LocalFile { path = "%s/%s", discovery_mode = new, file_format_type = csv, schema { fields { id = int } } } }
+sink { Jdbc { url = "jdbc:sqlite:%[1]s/shop.db", generate_sink_sql = true, table = t } }`, b.dir, folder)))
+	}
+	b.put("inbox/a.csv", "1\n")
+	run("inbox", false)
+	b.put("inbox/a.csv", "1\n2\n")
+	b.moveFolder("inbox", "done")
+	run("done", true)
+}

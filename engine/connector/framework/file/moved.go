@@ -42,6 +42,7 @@ type origin struct {
 type origins struct {
 	byContent map[content][]*origin
 	byStem    map[string][]*origin
+	byEnding  map[string][]*origin // those outside, by each path that may be relative to their folder
 	// keepsTargets indicates that another path option is an edit of the job, and no other delivery.
 	keepsTargets bool
 }
@@ -55,7 +56,7 @@ func (t *table) originsOf(history plugin.DeliveryHistory, all []*candidate, clai
 	for _, c := range all {
 		isInPlace[c.key] = !c.next.again && !c.isNew()
 	}
-	out := origins{byContent: map[content][]*origin{}, byStem: map[string][]*origin{}}
+	out := origins{byContent: map[content][]*origin{}, byStem: map[string][]*origin{}, byEnding: map[string][]*origin{}}
 	if targets, ok := history.(targetHistory); ok {
 		out.keepsTargets = !t.rootVaries && targets.KeepsTargets(t.schema.Table())
 	}
@@ -79,6 +80,11 @@ func (t *table) originsOf(history plugin.DeliveryHistory, all []*candidate, clai
 		}
 		if o.digest != 0 || o.isOutside {
 			out.byContent[o.content] = append(out.byContent[o.content], o)
+		}
+		for i, r := range name {
+			if r == '/' && o.isOutside && !t.rootVaries {
+				out.byEnding[name[i+1:]] = append(out.byEnding[name[i+1:]], o)
+			}
 		}
 	}
 	for key, text := range claimed {
@@ -171,7 +177,8 @@ func (t *table) followMoves(ctx context.Context, task plugin.Task, all []*candid
 func (t *table) findOrigin(ctx context.Context, c *candidate, from origins) (*origin, error) {
 	namesakes := from.namesakes(c.file.Path)
 	isAlike := false
-	for _, o := range slices.Concat(namesakes, from.byContent[c.next.content], from.byContent[content{size: c.file.Size}]) {
+	mayHaveGrown := from.byEnding[relative(t.root, c.file.Path)]
+	for _, o := range slices.Concat(namesakes, from.byContent[c.next.content], from.byContent[content{size: c.file.Size}], mayHaveGrown) {
 		hasItsTime := o.hasSizeAndTime(c.file)
 		isProvable := !o.isClaim && !o.isTaken && (hasItsTime || slices.Contains(namesakes, o)) && (o.digest != 0 || o.isProvedByTime())
 		mayBeNextPeriod := o.isOutside && t.rootVaries
