@@ -64,6 +64,7 @@ var gaps = map[gap]report.Difference{
 	replacedRows: {
 		Cause:  "all delivered rows of a sample have changed: either they were updated, or the IDs have restarted. Those rows are not read",
 		Remedy: startOver,
+		Strict: report.PassesStrict, // a cursor of IDs is not meant to find updates
 	},
 	appearedBelow: {
 		Cause:  "rows have appeared below the cursor, and are not read: they were written with old values, or the source has other data than before",

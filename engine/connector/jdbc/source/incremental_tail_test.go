@@ -56,7 +56,7 @@ func TestRowsThatReturnBelowTheCursorAreNoGap(t *testing.T) {
 	job.expect(t, db, "", "")
 }
 
-func TestReplacedRowsWithTheSameIDsFailEveryStrictRun(t *testing.T) {
+func TestReplacedRowsWithTheSameIDsAreReportedInEveryRun(t *testing.T) {
 	t.Parallel()
 	for _, key := range []string{"INTEGER PRIMARY KEY", "INTEGER PRIMARY KEY AUTOINCREMENT", "INT NOT NULL PRIMARY KEY"} {
 		db := jdbctest.SQLiteFile(t, "CREATE TABLE t (v "+key+", n INT)", "INSERT INTO t VALUES (1, 0), (2, 0), (3, 0)")
@@ -65,7 +65,7 @@ func TestReplacedRowsWithTheSameIDsFailEveryStrictRun(t *testing.T) {
 		jdbctest.Exec(t, db, "DELETE FROM t", "INSERT INTO t VALUES (1, 1), (2, 1), (3, 1), (4, 1)")
 		for _, rows := range []string{"4", ""} {
 			job.expect(t, db, rows, "or the IDs have restarted")
-			if found := job.differences.List(); len(found) != 1 || !found[0].Treatment().Fails {
+			if found := job.differences.List(); len(found) != 1 || found[0].Treatment().Fails {
 				t.Errorf("%s: got %+v", key, found)
 			}
 		}
