@@ -133,7 +133,7 @@ func TestP15EveryFrontEndMeetsEveryHazard(t *testing.T) {
 					s = arrange(t)
 				}
 				if i == 0 && s.refusesCopy {
-					contains(t, seikan(t, t.TempDir(), 1, append([]string{"copy"}, s.args...)...), s.says, "--yes")
+					contains(t, seikan(t, t.TempDir(), 1, append([]string{"copy"}, s.args...)...), "left rows", "--yes")
 					s.data.expect(s.query, s.before)
 					continue
 				}
@@ -168,6 +168,22 @@ func TestRowsThatAFailedCopyHasLeftAreRefusedOrReported(t *testing.T) {
 	}
 	s := situations[hazard.LeftRows](t)
 	contains(t, seikan(t, t.TempDir(), 0, "run", s.file(t), "-o", "json"), "rows_repeated")
+}
+
+func TestRowsThatAFailedRunHasLeftAreKnownWithoutALedger(t *testing.T) {
+	t.Parallel()
+	source := newDatabase(t, "postgres", "CREATE TABLE users (id int); INSERT INTO users VALUES (1), (2)")
+	target := newDatabase(t, "mariadb", "CREATE TABLE users (id int, CONSTRAINT small CHECK (id < 2))")
+	args := []string{source.url + "/users", target.url + "/users", "--set", "dirty.max-count=1", "--strict"}
+	copies, runs := t.TempDir(), t.TempDir()
+	seikan(t, copies, 1, append([]string{"copy"}, args...)...)
+	contains(t, seikan(t, copies, 1, append([]string{"copy"}, args...)...), "left rows", "--yes")
+	target.expect(userIDs, "1")
+
+	job := printedJob(t, "", args...)
+	lacksAll(t, seikan(t, runs, 1, "run", job, "-o", "json"), "rows_repeated")
+	target.run("ALTER TABLE users DROP CONSTRAINT small")
+	contains(t, seikan(t, runs, 0, "run", job, "-o", "json"), "rows_repeated", "did not finish")
 }
 
 const quickCheckpoints = "checkpoint.interval=200"

@@ -16,18 +16,23 @@ import (
 
 // loadInput is the hazard.Input of a copy.
 type loadInput struct {
-	source plugin.Source
-	masked bool
+	source    plugin.Source
+	unsampled bool // its Sample is empty
 }
 
-// planLoad returns nil if the copy is no hazard.Load. Otherwise, it makes the sink use one transaction if that is possible.
+// planLoad returns nil if the copy is no hazard.Load. For files, it makes the sink use one transaction if that is possible.
 func (c Copy) planLoad(tables []table, sink *conf.Node) *hazard.Load {
 	const option = "single_transaction"
 	source := tables[0].Source
-	if !c.From.hasFiles() || c.To.hasFiles() || source.Traits().OnlyNew || !c.appends(sink) {
+	traits := source.Traits()
+	readsAgain := !traits.OnlyNew && !traits.Consumes && !traits.Continues && !traits.Unbounded
+	if c.To.hasFiles() || !readsAgain || !c.appends(sink) {
 		return nil
 	}
-	input := loadInput{source: source, masked: c.Choices.hasMasks()}
+	if !c.From.hasFiles() { // a server returns its rows in any order
+		return &hazard.Load{Input: loadInput{unsampled: true}}
+	}
+	input := loadInput{source: source, unsampled: c.Choices.hasMasks()} // masked values could be guessed from the hashes
 	transactional := !slices.ContainsFunc(tables, func(t table) bool { return !t.stored.Transactional })
 	if transactional && !c.To.sets(option) && !c.setsCommits() {
 		sink.Put(option, true)
@@ -55,9 +60,9 @@ func (c Copy) setsCommits() bool {
 // sampledRows is the greatest size of a Sample.
 const sampledRows = 100
 
-// Sample implements hazard.Input. It is empty if columns are masked, because their values could be guessed from the hashes.
+// Sample implements hazard.Input.
 func (l loadInput) Sample(ctx context.Context) (sample []uint64) {
-	if l.masked {
+	if l.unsampled {
 		return nil
 	}
 	_ = l.eachHash(ctx, func(hash uint64) bool { // the job reports what cannot be read
@@ -69,6 +74,9 @@ func (l loadInput) Sample(ctx context.Context) (sample []uint64) {
 
 // Contains implements hazard.Input.
 func (l loadInput) Contains(ctx context.Context, sample []uint64) (bool, error) {
+	if l.source == nil {
+		return true, nil
+	}
 	missing := map[uint64]bool{}
 	for _, hash := range sample {
 		missing[hash] = true

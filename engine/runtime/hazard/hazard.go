@@ -82,7 +82,7 @@ type Intent struct {
 	Cutover   bool
 	// Confirmed answers every Question, lets a Load add rows again, and allows an Exposure.
 	Confirmed bool
-	// Load is nil unless the job is a copy that appends files to a table.
+	// Load is nil unless the job is a copy that appends to one table.
 	Load *Load
 	// OneFile indicates a copy into a single file or a stream, to which no later copy can add rows.
 	OneFile bool

@@ -18,7 +18,7 @@ import (
 // A load that has not finished may have left rows. A target with a ledger knows exactly, whichever machine asks. For any target, the
 // state has a note with the number of rows before the load.
 
-// Load is a copy that appends the rows of files to a table. It cannot be resumed, because the files may be corrected after a failure.
+// Load is a copy that appends files or a table to one table. It cannot be resumed, because its input may be corrected after a failure.
 type Load struct {
 	Input
 	// Atomic indicates that the rows are written in one transaction.
@@ -106,8 +106,7 @@ func (g *Guard) findLeftRows(ctx context.Context, t *target, past history) (left
 		if isLoad {
 			repeats, err = g.repeats(ctx, earlier)
 		} else if earlier.SameJob == g.sameJob() {
-			keepsRows := func(table int) bool { return keepsOldRows(ctx, t.sink, table) }
-			repeats = earlier.record.Rows > 0 && slices.ContainsFunc(t.group.Tables, keepsRows)
+			repeats = earlier.record.Rows > 0 && t.keepsOldRows(ctx)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("find out whether job %s has left rows of this input: %w", earlier.JobID, err)
@@ -117,7 +116,29 @@ func (g *Guard) findLeftRows(ctx context.Context, t *target, past history) (left
 			g.load.settled = append(g.load.settled, earlier)
 		}
 	}
+	if left == nil && g.Intent.Load == nil && !g.Intent.Copy {
+		return g.unrecordedLoad(ctx, t, past)
+	}
 	return left, nil
+}
+
+// unrecordedLoad returns the last run of a job if that may have left rows in a target which has no ledger to tell.
+func (g *Guard) unrecordedLoad(ctx context.Context, t *target, past history) (*earlierLoad, error) {
+	if t.sink.Guarantee != plugin.AtLeastOnce || len(past.runs) == 0 || past.lastFinished() || !readsAgain(t.pipeline) {
+		return nil, nil
+	}
+	last := past.runs[0]
+	writer, _, err := g.Jobs.LastRun(ctx, g.Name, g.File, state.WritingRuns)
+	wasKilled := last.Status.Ended() && !last.Started.IsZero() && last.Metrics == ""
+	if err != nil || (writer.ID != last.ID && !wasKilled) || !t.keepsOldRows(ctx) {
+		return nil, err
+	}
+	return &earlierLoad{leftRows: leftRows{JobID: last.ID}, began: last.Submitted}, nil
+}
+
+// keepsOldRows reports whether any table appends, and is not known to be empty.
+func (t *target) keepsOldRows(ctx context.Context) bool {
+	return slices.ContainsFunc(t.group.Tables, func(table int) bool { return keepsOldRows(ctx, t.sink, table) })
 }
 
 // describeLoad prepares the note of an Intent.Load.
