@@ -109,7 +109,7 @@ func (c *tableCopy) End(ctx context.Context, r *runcmd.LocalRun, out master.Outc
 	}
 	c.cause = out.Err
 	if startsOver := c.provisional && plugin.MismatchOf(out.Err) != nil; !startsOver {
-		return endCopy(ctx, r, out, c.remedy(r.Intent.Load != nil, left))
+		return endCopy(ctx, r, out, c.remedy(r.Intent.Load != nil && !r.Intent.Load.FromServer, left))
 	}
 	r.JSON = false // only the next job is reported
 	if r.Digest != nil {
@@ -118,7 +118,7 @@ func (c *tableCopy) End(ctx context.Context, r *runcmd.LocalRun, out master.Outc
 	return exit.Failed
 }
 
-// remedy is for a failed copy. left is the number of rows that it has left if it is a load.
+// remedy is for a failed copy. left is the number of rows that it has left if it is a load; isLoad is true only of files.
 func (c *tableCopy) remedy(isLoad bool, left int64) string {
 	appended, cause := appendedBy(c.cause)
 	hasLeft := "the copy has left "

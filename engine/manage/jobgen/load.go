@@ -30,7 +30,7 @@ func (c Copy) planLoad(tables []table, sink *conf.Node) *hazard.Load {
 		return nil
 	}
 	if !c.From.hasFiles() { // a server returns its rows in any order
-		return &hazard.Load{Input: loadInput{unsampled: true}}
+		return &hazard.Load{Input: loadInput{unsampled: true}, FromServer: true}
 	}
 	input := loadInput{source: source, unsampled: c.Choices.hasMasks()} // masked values could be guessed from the hashes
 	transactional := !slices.ContainsFunc(tables, func(t table) bool { return !t.stored.Transactional })

@@ -47,6 +47,8 @@ func (p *Prepared) EndLoad(ctx context.Context, out master.Outcome) (int64, erro
 		published = partial.Appended
 	} else if p.Plan.Pipelines[0].Sinks[0].Guarantee != plugin.TwoPhaseCommit {
 		published = task.Sum(out.Counters, "SinkWriteCount")
+	} else if out.Job.Status != state.Failed { // as after a kill, the next run finds out whether a checkpoint has committed
+		return 0, nil
 	}
 	return p.Guard.EndLoad(ctx, published)
 }

@@ -25,6 +25,8 @@ type Load struct {
 	Atomic bool
 	// IntoEmpty indicates that the target of an Atomic load has no rows.
 	IntoEmpty bool
+	// FromServer indicates that the input is no file. The rows of its target are counted only if the target keeps no record.
+	FromServer bool
 }
 
 // Input recognizes the files of a Load, even after some rows were corrected.
@@ -36,8 +38,8 @@ type Input interface {
 }
 
 const (
-	// recountWithin limits the wait for a target whose outage may have failed the copy.
-	recountWithin = 10 * time.Second
+	// countWithin limits the wait for the count of a target, which may be large, or whose outage may have failed the copy.
+	countWithin = 10 * time.Second
 	// commitWithin limits the wait for the transaction of a killed load.
 	commitWithin = time.Minute
 )
@@ -93,7 +95,7 @@ func (g *Guard) findLeftRows(ctx context.Context, t *target, past history) (left
 	if !past.isNew || !g.tracksLoads(t) {
 		return nil, nil
 	}
-	isLoad := g.Intent.Load != nil && !t.sink.Overwrites && t.table(0).TablePreparer != nil
+	isLoad := g.notesLoad(t)
 	if isLoad {
 		g.describeLoad(ctx, t)
 	}
@@ -122,18 +124,29 @@ func (g *Guard) findLeftRows(ctx context.Context, t *target, past history) (left
 	return left, nil
 }
 
-// unrecordedLoad returns the last run of a job if that may have left rows in a target which has no ledger to tell.
+// unrecordedLoad returns the newest unfinished run of a job that may have left rows in a target which has no ledger to tell.
 func (g *Guard) unrecordedLoad(ctx context.Context, t *target, past history) (*earlierLoad, error) {
 	if t.sink.Guarantee != plugin.AtLeastOnce || len(past.runs) == 0 || past.lastFinished() || !readsAgain(t.pipeline) {
 		return nil, nil
 	}
-	last := past.runs[0]
 	writer, _, err := g.Jobs.LastRun(ctx, g.Name, g.File, state.WritingRuns)
-	wasKilled := last.Status.Ended() && !last.Started.IsZero() && last.Metrics == ""
-	if err != nil || (writer.ID != last.ID && !wasKilled) || !t.keepsOldRows(ctx) {
+	i := slices.IndexFunc(past.runs, func(run state.Job) bool {
+		wasKilled := !run.Started.IsZero() && run.Metrics == ""
+		return run.Status.Ended() && run.Status != state.Finished && (run.ID == writer.ID || wasKilled)
+	})
+	if err != nil || i < 0 || !t.keepsOldRows(ctx) {
 		return nil, err
 	}
-	return &earlierLoad{leftRows: leftRows{JobID: last.ID}, began: last.Submitted}, nil
+	return &earlierLoad{leftRows: leftRows{JobID: past.runs[i].ID}, began: past.runs[i].Submitted}, nil
+}
+
+// notesLoad reports whether the state gets a note of the run as a Load into a target.
+func (g *Guard) notesLoad(t *target) bool {
+	load := g.Intent.Load
+	if load == nil || t.sink.Overwrites || t.table(0).TablePreparer == nil {
+		return false
+	}
+	return !load.FromServer || (!t.RecordsLoads && keepsRepeats(t.sink, t.group.Tables[0]))
 }
 
 // keepsOldRows reports whether any table appends, and is not known to be empty.
@@ -146,7 +159,9 @@ func (g *Guard) describeLoad(ctx context.Context, t *target) {
 	l := &g.load
 	l.target = t
 	if !g.isAtomic() {
-		l.note.Before, l.counted = t.countRows(ctx)
+		limited, cancel := context.WithTimeout(ctx, countWithin)
+		defer cancel()
+		l.note.Before, l.counted = t.countRows(limited)
 	}
 	l.note.Uncounted = g.isAtomic() && !g.Intent.Load.IntoEmpty
 	l.note.Sample = g.Intent.Load.Sample(ctx)
@@ -377,7 +392,7 @@ func (g *Guard) EndLoad(ctx context.Context, published int64) (left int64, _ err
 		return 0, nil
 	}
 	ctx = context.WithoutCancel(ctx)
-	limited, cancel := context.WithTimeout(ctx, recountWithin)
+	limited, cancel := context.WithTimeout(ctx, countWithin)
 	defer cancel()
 	left = published
 	if l.counted { // a write that has failed may have stored some of its rows
