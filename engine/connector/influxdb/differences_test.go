@@ -169,7 +169,10 @@ func TestWritersOnSeveralNodesAreReported(t *testing.T) {
 		want    int
 	}{{here, 1, 0, 0}, {here, 1, 1, 0}, {there, 2, 0, 0}, {here, 2, 1, 1}} {
 		task := plugintest.Task(t, 1)
-		task.Attempt, task.Subtask, task.Parallelism, task.Notes = step.attempt, step.subtask, 2, shared
+		task.Attempt = step.attempt
+		task.Subtask = step.subtask
+		task.Parallelism = 2
+		task.Notes = shared
 		if err := step.node.Begin(t.Context(), task); err != nil || len(task.Differences.List()) != step.want {
 			t.Errorf("step %d: differences %v, error %v", i, task.Differences.List(), err)
 		}
