@@ -126,7 +126,7 @@ func TestATableKeepsItsMasksForOtherInstallations(t *testing.T) {
 		h.output(0, elsewhere(source, "--mask", "email")...)
 		h.output(0, elsewhere(source, "--mask", "email")...)
 		h.says(1, wouldExpose, elsewhere(source)...)
-		h.file("clear.conf", h.output(0, elsewhere(source, "--print")...))
+		h.file("clear.conf", h.output(0, elsewhere(source, "--print", "--set", "job.name=other")...))
 		h.env = []string{"SEIKAN_STATE_DIR=" + t.TempDir()}
 		h.says(3, wouldExpose, "check", "clear.conf")
 		h.expect("out.db", clearMails, "0")

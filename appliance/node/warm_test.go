@@ -63,7 +63,8 @@ func TestClassloaderCacheModeKeepsConnectionsBetweenJobs(t *testing.T) {
 			opened := 0
 			sqliteOpened.Lock()
 			for _, name := range sqliteOpened.names {
-				if strings.Contains(name, path+"?") {
+				isProbe := strings.Contains(name, "query_only") // such a connection is never kept
+				if strings.Contains(name, path+"?") && !isProbe {
 					opened++
 				}
 			}
