@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 	"seikan/engine/connector/jdbc/jdbctest"
 	"seikan/engine/manage/savedjob"
@@ -149,6 +150,7 @@ func TestP15EveryFrontEndMeetsEveryHazard(t *testing.T) {
 }
 
 func TestRowsThatAFailedCopyHasLeftAreRefusedOrReported(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		flag, statement, want string
