@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/cespare/xxhash/v2"
+
+	"seikan/engine/jobfile/change"
 )
 
 // Below a cursor, the rows of a table are only deleted, or move up. So a cursor remembers the last values that precede it. Any other
@@ -17,7 +19,7 @@ import (
 type tail struct {
 	From   *storedValue `json:"from,omitempty"` // nil if there are no lower values
 	To     *storedValue `json:"to"`
-	Form   string       `json:"form"` // the digestOfColumns of the incremental column
+	Form   string       `json:"form"` // see tailForm
 	Hashes []byte       `json:"hashes,omitempty"`
 }
 
@@ -50,6 +52,11 @@ func (t tail) hasAll(values []*storedValue) bool {
 	return true
 }
 
+// tailForm identifies the incremental column and the selected rows, because another filter shows other values.
+func (a *advance) tailForm() string {
+	return change.Digest(digestOfColumns(a.columns[:1]), a.table.from)
+}
+
 // tailEnd returns the value below which the run after a cursor reads nothing, or nil.
 func (a *advance) tailEnd(cursor *storedValue) *storedValue {
 	if cursor == nil || a.table.overlap == 0 {
@@ -62,7 +69,7 @@ func (a *advance) tailEnd(cursor *storedValue) *storedValue {
 // checkTail looks for rows that have appeared below the cursor, unless a gap already asks to start over.
 func (a *advance) checkTail(ctx context.Context) error {
 	before, end := a.stored.Tail, a.tailEnd(a.low)
-	if before.Form != digestOfColumns(a.columns[:1]) || end == nil || a.next.Gaps != nil || a.table.hasOwnQuery {
+	if before.Form != a.tailForm() || end == nil || a.next.Gaps != nil || a.table.hasOwnQuery {
 		return nil
 	}
 	if readsMore := a.table.overlap != 0 && compareValues(end, before.To) < 0; !readsMore {
@@ -77,7 +84,7 @@ func (a *advance) checkTail(ctx context.Context) error {
 
 // noteTail completes the next cursor for the checkTail of the next run.
 func (a *advance) noteTail(ctx context.Context) error {
-	next := tail{To: a.tailEnd(a.next.Value), Form: digestOfColumns(a.columns[:1])}
+	next := tail{To: a.tailEnd(a.next.Value), Form: a.tailForm()}
 	if !a.source.settles || next.To == nil {
 		return nil
 	}
