@@ -181,7 +181,7 @@ func (r *upsertRule) mayKeepDropped(ctx context.Context) (bool, error) {
 	return len(accepted.Tables) > 0, err
 }
 
-// refuseUnkept returns nil for a job that goes on, and reports the columns that a merge erases.
+// refuseUnkept refuses a merge that would erase columns. It returns nil for a job that is allowed to continue.
 func (r *upsertRule) refuseUnkept(ctx context.Context, u Upsert, columns []string) error {
 	if u.Begun {
 		return nil

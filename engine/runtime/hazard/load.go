@@ -25,7 +25,7 @@ type Load struct {
 	Atomic bool
 	// IntoEmpty indicates that the target of an Atomic load has no rows.
 	IntoEmpty bool
-	// FromServer indicates that the input is no file. The rows of its target are counted only if the target keeps no record.
+	// FromServer indicates that the input is a table or a query. The target is then counted only if it has no ledger.
 	FromServer bool
 }
 
