@@ -7,11 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	driver "github.com/go-sql-driver/mysql"
 
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
 
@@ -49,16 +51,31 @@ func (db *database) UncommittedWrites(ctx context.Context, tables []*record.Sche
 	return written, err
 }
 
+// untilRefreshed waits for InnoDB, which refreshes its list of transactions only if nobody has read the list for 100 ms.
+var untilRefreshed = retry.Policy{First: 110 * time.Millisecond, Max: 500 * time.Millisecond, Attempts: 4}
+
 // hasNoOpenWrites reports whether the server says that none of its transactions has changed a row, which needs the privilege PROCESS.
-// It answers from an old list as long as others keep asking, so the list counts only if it has this very query.
 func hasNoOpenWrites(ctx context.Context, conn *sql.Conn) bool {
+	var current, writing bool
+	err := untilRefreshed.While(ctx, func() (again bool, err error) {
+		current, writing, err = readTransactions(ctx, conn)
+		return err == nil && !current, err
+	})
+	return err == nil && current && !writing
+}
+
+// readTransactions reads InnoDB's list of transactions. The list is current if it has this very query.
+func readTransactions(ctx context.Context, conn *sql.Conn) (current, writing bool, _ error) {
 	if _, err := conn.ExecContext(ctx, "START TRANSACTION WITH CONSISTENT SNAPSHOT"); err != nil {
-		return false
+		return false, false, err
 	}
-	ask := fmt.Sprintf("SELECT MAX(trx_query LIKE '%%%s%%') AND MAX(trx_rows_modified) = 0 FROM information_schema.innodb_trx", rand.Text())
+	ask := fmt.Sprintf("SELECT MAX(trx_query LIKE '%%%s%%'), MAX(trx_rows_modified) FROM information_schema.innodb_trx", rand.Text())
 	rows, err := query(ctx, conn, ask)
 	_, endErr := conn.ExecContext(ctx, "ROLLBACK")
-	return err == nil && endErr == nil && rows[0][0] == "1"
+	if err := errors.Join(err, endErr); err != nil {
+		return false, false, err
+	}
+	return rows[0][0] == "1", rows[0][1] != "0", nil
 }
 
 // hasLockedRow scans a table for a row that another transaction has locked. An index would not show the updates of other columns.

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"testing"
 
+	"seikan/appliance/testbed/parts"
 	"seikan/engine/connector/framework/cdc/cdctest"
 )
 
@@ -48,4 +49,20 @@ func TestAnOpenTransactionIsALaterWrite(t *testing.T) {
 			r.Stop()
 		}
 	})
+}
+
+// A cutover checks twice in quick succession. If the second check took InnoDB's cached list for a refusal, it would scan all tables.
+func TestRepeatedChecksForOpenTransactionsNeedNoScan(t *testing.T) {
+	t.Parallel()
+	s := databaseOn(t, "MARIADB", parts.Own(t, "mariadb").Env) // a shared server has the transactions of other tests
+	conn, err := s.db.Conn(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	for check := range 3 {
+		if !hasNoOpenWrites(t.Context(), conn) {
+			t.Errorf("check %d cannot rule out open transactions on an idle server", check+1)
+		}
+	}
 }
