@@ -153,7 +153,11 @@ func (t *Table) addObject(v *value, raw []byte, depth int) {
 	_, _ = textvalue.JSONMembers(raw, 0, func(name, raw []byte) error { // the reader reports an invalid name
 		if next >= len(v.members) || v.members[next].name != string(name) {
 			next = t.member(v, name)
-			if depth > 0 && (next >= maxMembers || len(name) == 0 || bytes.ContainsAny(name, "\"`")) {
+			if depth > 0 && next >= maxMembers {
+				t.keepAsText(v, fmt.Sprintf("it has more than %d fields", maxMembers))
+				return io.EOF
+			}
+			if depth > 0 && (len(name) == 0 || bytes.ContainsAny(name, "\"`")) {
 				t.keepAsText(v, "its field names are not valid column names")
 				return io.EOF
 			}
