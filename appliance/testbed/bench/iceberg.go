@@ -66,7 +66,7 @@ func (l lakeBench) appends(small int64) error {
 		_, err := l.python.Run("db.sql(%q).to_parquet(%q)", fmt.Sprintf(lakeOrders, rows), input)
 		return err
 	}
-	const counted = `print(db.sql(f"SELECT count(id) FROM iceberg_scan('{load('default.appended').metadata_location}')").fetchone()[0], end="")`
+	const counted = `print(db.sql(f"SELECT count(id) FROM iceberg_scan('{load('default.appended').metadata_location}')").fetchall()[0][0], end="")`
 	if l.dueling() {
 		if err := cmp.Or(err, generate(10*small)); err != nil {
 			return err
@@ -144,7 +144,7 @@ print(sum(int(s["summary"].get("added-records", 0)) for s in all if s["summary"]
 	out, err := l.python.Run(`import statistics, time
 def scan(t):
     began = time.perf_counter()
-    result = db.sql(f"SELECT count(*), sum(hash(t)) FROM iceberg_scan('{t.metadata_location}') t").fetchone()
+    result = db.sql(f"SELECT count(*), sum(hash(t)) FROM iceberg_scan('{t.metadata_location}') t").fetchall()[0]
     return time.perf_counter() - began, result
 tables = load("default.%s"), load("default.%[1]s_fresh")
 pairs = [list(map(scan, tables)) for _ in range(%d)]
