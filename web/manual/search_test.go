@@ -54,6 +54,9 @@ func TestKeywordsLeadToAUsefulSection(t *testing.T) {
 
 		"only new rows since last run": "incremental#copy-only-new-rows",
 		"speed up large table copy":    "jobs#throttle",
+
+		"resume failed job without duplicates":            "jobs#resume-a-failed-run jobs#rerun-a-job-without-duplicates",
+		"migrate existing seatunnel config compatibility": "switch#",
 	} {
 		found := Search(question, ShortList)
 		if len(found) == 0 {
