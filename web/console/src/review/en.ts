@@ -135,7 +135,7 @@ export default {
   fallsBack: 'If version {{version}} fails to start, version {{previous}} resumes.',
   staysStopped: 'If version {{version}} fails to start, the job stays stopped: the previous version may write data that this one withholds.',
   startOverEffect:
-    'The position is lost and everything is read again. Rows deleted in the source meanwhile stay in the target, and rows without a key are duplicated.',
+    'The position is lost and everything is read again. Only a mirror removes rows deleted in the source meanwhile, and rows without a key are duplicated.',
   startOverTitle: 'Start {{job}} over?',
   keepPosition: 'Keep position',
   apply: 'Apply the change',

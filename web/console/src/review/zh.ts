@@ -128,7 +128,7 @@ export default {
   runsDeleteData: '每次新的运行都会删除已有数据',
   fallsBack: '如果版本 {{version}} 启动失败，将恢复运行版本 {{previous}}。',
   staysStopped: '如果版本 {{version}} 启动失败，作业保持停止，因为旧版本可能写入新版本已排除的数据。',
-  startOverEffect: '位点将丢失，所有数据重新读取。期间在数据源中删除的数据会留在目标端，没有主键的数据会重复。',
+  startOverEffect: '位点将丢失，所有数据重新读取。除镜像作业外，期间在数据源中删除的数据会留在目标端，没有主键的数据会重复。',
   startOverTitle: '让 {{job}} 从头开始？',
   keepPosition: '保留位点',
   apply: '应用方式',

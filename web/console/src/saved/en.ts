@@ -27,7 +27,7 @@ export default {
   pauseRetains: 'The source must retain its changes while the job is paused.',
   pauseResumes: 'Resume continues from this position.',
   startOver: 'Start over',
-  startOverLoses: 'The position is lost. Rows deleted in the source in the meantime stay in the target.',
+  startOverLoses: 'The position is lost. Only a mirror removes rows deleted in the source in the meantime.',
   keepTarget: 'Keep the target',
   startOverOverwrites: 'The job was cut over. The old source overwrites the target, and what your application has written since can be lost.',
   startOverReads: 'Everything is read again. Rows without a key are duplicated.',

@@ -29,7 +29,7 @@ export default {
   pauseRetains: '暂停期间，数据源须保留变更日志。',
   pauseResumes: '恢复时从该位点继续。',
   startOver: '从头开始',
-  startOverLoses: '当前位点将丢失。期间在数据源删除的数据会留在目标端。',
+  startOverLoses: '当前位点将丢失。除镜像作业外，期间在数据源删除的数据会留在目标端。',
   keepTarget: '保留目标端数据',
   startOverOverwrites: '作业已割接。旧数据源将覆盖目标端，应用在割接后写入的数据可能丢失。',
   startOverReads: '所有数据重新读取，无主键的数据会重复。',
