@@ -151,7 +151,11 @@ func (c *Coordinator) Run(ctx context.Context) (record.BarrierKind, error) {
 		if err != nil {
 			return "", err
 		}
-		for _, e := range append(passed, c.takeEvents()...) {
+		events := append(passed, c.takeEvents()...)
+		if err := ctx.Err(); err != nil { // the events may include failures that the cancellation has caused
+			return "", err
+		}
+		for _, e := range events {
 			for _, d := range protocol.Step(clock(), e) {
 				switch d := d.(type) {
 				case Finish:

@@ -165,6 +165,35 @@ func TestCommitsAreSequential(t *testing.T) {
 	})
 }
 
+// interrupted is a pipeline that is canceled during its first checkpoint, which fails as a result.
+type interrupted struct {
+	tasks
+	cancel context.CancelFunc
+}
+
+func (p interrupted) Barrier(b record.Barrier) {
+	p.cancel()
+	p.c.Tell(Failed{Checkpoint: b.Checkpoint, Err: context.Canceled})
+}
+
+func TestCancellationIsNoFailedCheckpoint(t *testing.T) {
+	t.Parallel()
+	blobs := openLocal(t)
+	synctest.Test(t, func(t *testing.T) {
+		for range 50 { // a select chooses at random between the cancellation and the event
+			var log bytes.Buffer
+			ctx, cancel := context.WithCancel(t.Context())
+			p := coordinate(t, Config{Subtasks: 1, Interval: time.Second, Timeout: time.Minute}, blobs, &log)
+			p.c.Tasks = interrupted{tasks: tasks{p}, cancel: cancel}
+			_, err := p.c.Run(ctx)
+			cancel()
+			if err != context.Canceled || log.Len() > 0 {
+				t.Fatalf("the attempt ended with %q, and logged %q", err, &log)
+			}
+		}
+	})
+}
+
 func openLocal(t *testing.T) storage.Store {
 	t.Helper()
 	s, err := local.Open(t.TempDir())
