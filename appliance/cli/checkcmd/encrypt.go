@@ -18,7 +18,8 @@ func ShadeCommand(t *terminal.Terminal, action string) *cobra.Command {
 	return &cobra.Command{
 		Use:   action + " FILE",
 		Short: map[string]string{"encrypt": "Print a job file with its secrets encrypted", "decrypt": "Print a job file with its secrets decrypted"}[action],
-		Long: strings.ToUpper(action[:1]) + action[1:] + " prints the job file as JSON with username, password, auth and token of each source and sink " + action + "ed.\n" +
+		Long: strings.ToUpper(action[:1]) + action[1:] + " prints the job file as JSON with the secrets of each source and sink " + action + "ed:\n" +
+			"username, password, auth, token, access_key, secret_key, and the options that env.shade.options lists.\n" +
 			"env.shade.identifier chooses the method: base64, or aes with a 32-byte key in the file env.shade.key-file.",
 		Example: "  openssl rand -base64 32 > shade.key\n  seikan " + action + " job.conf > job.json",
 		Args:    cmdline.ExactlyOne("a job file"),

@@ -71,7 +71,8 @@ func triggerCommands(t *terminal.Terminal, s *connect.Scope, output *string) sav
 	run.Example = "  seikan jobs run orders.conf --wait -m cluster\n" +
 		"  seikan jobs run sales -i run_date=2026-01-09 --key 2026-01-09 --wait -m cluster\n" +
 		"  seikan jobs run sales"
-	run.Flags().BoolVar(&startOver, "start-over", false, "discard the position and read everything again; only a mirror removes the rows that the source has deleted meanwhile")
+	run.Flags().BoolVar(&startOver, "start-over", false,
+		"discard the position, but not the cursors, and read the source again; only a mirror removes the rows that the source has deleted meanwhile")
 	run.Flags().StringArrayVarP(&variables, "variable", "i", nil,
 		"set `key=value` for a parameter of a saved job, or for ${key} in a file (repeatable)")
 	orFilters := func(what string, c *cobra.Command) *cobra.Command { return acceptFilters(c, t, s, what, nil, output) }

@@ -31,7 +31,7 @@ var names = []string{"orders to warehouse", "customers nightly", "订单同步",
 var failures = [][3]string{
 	{"SQLSTATE 08001", "database", "source Jdbc: connect to db1:3306: connection refused"},
 	{"SQLSTATE 23505", "database", "sink Jdbc: duplicate key value violates unique constraint \"orders_pkey\""},
-	{"CFG-081", "configuration", "error[CFG-081]: option \"url\" of source Jdbc is missing"},
+	{"CFG-020", "configuration", "error[CFG-020]: option \"url\" of source Jdbc is missing"},
 	{"", "", "sink LocalFile: no space left on device"},
 	{"", "node", "node 10.0.0.2:5801 does not respond"},
 }

@@ -32,7 +32,7 @@ func spec() *option.Spec {
 		Doc: "The tables are copied while they change, without locks. Then the job reads their changes from the binary log of the server, and each change arrives once. " +
 			"With MySQL, that needs GTIDs (`gtid_mode = ON`); without them, changes may arrive again, which is harmless for targets with a key.\n\n" +
 			"The server must be MySQL 5.6 or newer, or MariaDB, with `binlog_format = ROW` and `binlog_row_image = FULL`. `binlog_row_metadata = FULL` is recommended: the log then has the names of the columns. " +
-			"The user needs SELECT, REPLICATION SLAVE and REPLICATION CLIENT. Updates and deletes need a primary key, or `primaryKeys` in `table-names-config`. " +
+			"The user needs SELECT, REPLICATION SLAVE and REPLICATION CLIENT. " +
 			"`seikan check` says what is missing, with the statement that adds it.\n\n" +
 			"The server deletes old files of its log (`binlog_expire_logs_seconds`). A job that was stopped for longer has to copy the tables again.",
 		Rules: []option.Rule{option.Required("base-url", "username", "password"), option.OneOf("table-names", "table-pattern"),

@@ -43,10 +43,11 @@ func spec() *option.Spec {
 			option.Lacks("set schema-changes.enabled = true", "debezium.include.schema.changes=false")),
 		Summary: "Change data capture for PostgreSQL: takes a snapshot of tables, then streams their changes.",
 		Doc: "The tables are copied while they change, without locks. Then the job reads their changes from the server's log, and each change arrives once.\n\n" +
-			"The server must be PostgreSQL 14 or newer with `wal_level = logical`, and the user needs the attribute REPLICATION. Updates and deletes need a primary key, or `primaryKeys` in `table-names-config`. " +
+			"The server must be PostgreSQL 14 or newer with `wal_level = logical`, and the user needs the attribute REPLICATION. " +
 			"`seikan check` says what is missing, with the statement that adds it.\n\n" +
 			"Updates have the old row only if the table has `REPLICA IDENTITY FULL`. Targets with a key do not need it.\n\n" +
-			"The replication slot is dropped when a job without a savepoint is canceled. Otherwise it stays, so that the job can be restored. Drop it if you do not need such a job any more, because the server keeps its log for the slot: `SELECT pg_drop_replication_slot('seatunnel')`.",
+			"The replication slot is dropped at a cutover, when the job is removed, and when it is canceled without a savepoint. " +
+			"Otherwise it stays, so that the job can be restored. Drop it if you do not need such a job any more, because the server keeps its log for the slot: `SELECT pg_drop_replication_slot('seatunnel')`.",
 		Rules: []option.Rule{option.Required("base-url", "username", "password"), option.OneOf("table-names", "table-pattern")},
 		Example: `Postgres-CDC {
   base-url = "jdbc:postgresql://localhost:5432/shop"

@@ -89,7 +89,7 @@ var Meanings = []Meaning{
 	{FileDenied, "access to a file or directory was denied", "", true, "Give the job's account access."},
 	{DiskFull, "a disk is full", "", false, "Free space."},
 	{Misconfigured, "a source, transform or sink cannot work as configured", "", true, "Correct the option that the error names."},
-	{Differences, "the job is strict, and its report has differences", "", false, "Fix or accept the differences."},
+	{Differences, "the job is strict, and its report has differences", "", false, "Fix the differences, or turn off strict mode."},
 	{StartRefused, "the job could not be started", "", false, "Follow the problem that the saved job shows."},
 	{TimeLimit, "the run or one of its steps took too long", "", false, "Look at what the tasks were doing, or raise the limit."},
 	{NoNode, "no node can run the job", "", false, "Add capacity, or start the node that has the job's files."},

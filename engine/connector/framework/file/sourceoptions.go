@@ -15,7 +15,7 @@ func tableOptions(c *Connector) []option.Option {
 		{Key: "path", PerJob: true, Group: option.Connection, Main: true, Type: option.String, Path: true, Doc: "File or directory to read. Directories are read recursively. Empty files and names that start with `.`, `_` or `~$` are skipped.", Example: "/data/orders"},
 		{Key: "file_format_type", Group: option.Format, Main: true, Type: option.Enum, Choices: formatNames(formats), Doc: "Format of the files."},
 	}, c.Options, {
-		{Key: "schema", Group: option.Format, Main: true, Type: option.Schema, Doc: "Columns of the rows. Required for csv, json, excel and xml. By default, text files have one column, `content`. orc, parquet, avro and binary files have their own schema."},
+		{Key: "schema", Group: option.Format, Main: true, Type: option.Schema, Doc: "Columns of the rows. Required for csv, json and xml, and inferred for excel. By default, text files have one column, `content`. orc, parquet, avro and binary files have their own schema."},
 		{Key: "read_columns", Group: option.Reading, Main: true, Type: option.List, Doc: "Columns to read, in this order. Default: all."},
 		{Key: "parse_partition_from_path", Group: option.Reading, Type: option.Bool, Default: true, Doc: "Add a STRING column for each `k=v` directory, after the other columns. The names come from the path of the first file. A column of the same name in the files takes precedence."},
 	}, filterOptions(), newOptions(), {
