@@ -66,7 +66,7 @@ type Config struct {
 	VoterReplace    time.Duration // how long a voter may be offline before another node replaces it
 	Drain           time.Duration // how long a stopping node waits for its tasks
 	Compatibility   string        // the default of env.compatibility, or ""
-	Rebalance       bool          // as master, it moves streaming pipelines away from overloaded nodes
+	Rebalance       bool          // as master, it moves streaming pipelines between nodes
 	Witness         bool          // it only votes, and hands leadership to other nodes
 	EarlyDeathProof bool          // a refused connection, seen by two nodes, ends a lease early
 	MinFreeBytes    int64         // below this on the state disk no job is accepted

@@ -69,7 +69,7 @@ var seikanSection = section("seikan", "Seikan's own keys, which SeaTunnel ignore
 	whole("drain-seconds", 30, 1, 3600, "Seconds that a stopping node waits for its tasks to stop and move to other nodes. systemd waits accordingly."),
 	choice("compatibility", "seikan", "Default of `env.compatibility` for new runs, also in local mode. `seatunnel` reads and writes times and decimals "+
 		"as SeaTunnel does. Set it on every node.", "seikan", "seatunnel"),
-	toggle("rebalance", true, "Move streaming pipelines, one at a time and from a checkpoint, away from nodes whose CPUs are overloaded. The master's value counts."),
+	toggle("rebalance", true, "Move streaming pipelines, one at a time and from a checkpoint, away from nodes that are overloaded or run more than their share. The master's value counts."),
 	toggle("witness", false, "This node only votes, so that a cluster of two nodes survives the loss of one: it has the role master, runs no jobs, and hands leadership to another node as soon as one can take it. `seikan setup --witness` sets it."),
 	toggle("early-death-proof", true, "Declare a worker dead before its lease ends if its connection was closed and its port refuses connections from the master and one other node."),
 	whole("retained-checkpoints", 0, 0, 100000, "Number of completed checkpoints to keep for each pipeline. 0 means `checkpoint.storage.max-retained`."),
