@@ -139,10 +139,13 @@ func withFailover[T any](ctx context.Context, f func() (T, error), late func(T))
 	return result, err
 }
 
-// connectionLost reports whether no NameNode has responded.
+// connectionLost reports whether no active NameNode has responded.
 func connectionLost(err error) bool {
 	var refused hdfs.Error
-	if errors.As(err, &refused) || errors.Is(err, os.ErrNotExist) || errors.Is(err, os.ErrExist) || errors.Is(err, os.ErrPermission) || errors.Is(err, os.ErrInvalid) {
+	if errors.As(err, &refused) {
+		return strings.HasSuffix(refused.Exception(), ".StandbyException")
+	}
+	if errors.Is(err, os.ErrNotExist) || errors.Is(err, os.ErrExist) || errors.Is(err, os.ErrPermission) || errors.Is(err, os.ErrInvalid) {
 		return false
 	}
 	if errors.Is(err, syscall.ENOTDIR) || errors.Is(err, syscall.EISDIR) { // every syscall.Errno is a net.Error
