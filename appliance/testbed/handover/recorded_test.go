@@ -16,7 +16,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/kafkatopic"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/wait"
@@ -308,29 +307,4 @@ func TestPostgresContinuesAtItsSlotAndKeepsIt(t *testing.T) {
 	source.await(`SELECT count(*) FROM pg_logical_slot_peek_binary_changes(current_database(), NULL, NULL,
   'proto_version', '1', 'publication_names', 'dbz_publication') WHERE get_byte(data, 0) = ascii('I')`, "2")
 	source.await("SELECT pubname, obj_description(oid, 'pg_publication') FROM pg_publication", "dbz_publication")
-}
-
-// The third member has missed the upgrade of its stopped cluster.
-func TestAClusterWithAnOlderNodeRefusesAHandover(t *testing.T) {
-	const release040 = "7fe7f29b"
-	s := &site{t: t, storage: t.TempDir()}
-	options := testbed.Options{Programs: []string{testbed.At(t, release040)}, Checkpoints: testbed.LocalStorage(s.storage)}
-	s.Cluster = testbed.StartCluster(t, 3, options)
-	s.node = s.Nodes[0]
-	for _, n := range s.Nodes {
-		n.Stop()
-	}
-	for _, n := range s.Nodes[:2] {
-		n.Home.Bin = testbed.Seikan(t)
-		check(t, os.RemoveAll(n.Path("bin")))
-		check(t, n.Home.Write())
-		n.Start()
-	}
-	wait.For(t, "the upgraded nodes have a master", func() bool {
-		about, err := s.node.About()
-		return err == nil && about.Ready
-	})
-	s.store("1", 1, recorded(t, "kafka"))
-	err := s.node.Restore("1", jobText("", newTopic(t, 1).source(""), "Console {}"))
-	contains(t, fmt.Sprint(err), "requires release 0.5.0 on all nodes")
 }

@@ -32,7 +32,8 @@ func TestHiveCatalog(t *testing.T) {
 	s.append("t", 1, 3, keyed)
 	load := fmt.Sprintf("t = load_catalog(type='hive', uri=%q).load_table(T)\n", e["HIVE_METASTORE_URI"])
 	s.python("t", load+`t.append(pa.Table.from_pylist([{"id": 4, "name": "4"}], t.schema().as_arrow()))`)
-	job := s.Job("", s.Input("schema { fields { id = int, more = int } }", `{"id":1,"more":2}`), s.block("t", keyed+"iceberg.table.schema-evolution-enabled = true"))
+	job := s.Job("", s.Input("schema { fields { id = int, more = int } }", `{"id":1,"more":2}`),
+		s.block("t", keyed+"iceberg.table.schema-evolution-enabled = true, write_mode = replace"))
 	s.Must(cmp.Or(s.KilledAt("iceberg.locked", 1, "run", job), s.Run("run", job, "--restore", "last")))
 	want := `{"id":1,"more":2}` + contract.Numbered(2, 4)
 	s.Must(contract.Equal(s.python("t", load+`for r in "Java", "PyIceberg": read(r, t.metadata_location)`), want+want))
