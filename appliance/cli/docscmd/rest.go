@@ -29,9 +29,9 @@ curl http://localhost:8080/submit-job/upload -F config_file=@orders.conf
 curl http://localhost:8080/running-jobs
 ` + "```" + `
 
-**Who may call.** [Trusted hosts](../access.md#what-needs-a-login), such as the node's own, without a login. [Other hosts](../access.md#rest-calls-from-other-hosts)
-send an [API token](../access.md#api-tokens), and get status 403 without one. With a token, a call requires the role in the table below, from every host.
-Health checks are open to everyone.
+**Who may call.** [Trusted hosts](../access.md#what-needs-a-login), such as the node's own, without a login.
+[Other hosts](../access.md#rest-calls-from-other-hosts) send an [API token](../access.md#api-tokens), and get status 403 without one.
+With a token, a call requires the role in the table below, from every host. Health checks are open to everyone.
 
 **Errors** have the form ` + "`{\"status\": \"fail\", \"message\": \"…\", \"detail\": \"…\"}`; `detail` is optional. Every call can answer with:" + `
 
