@@ -104,10 +104,10 @@ func (d *decider) decide() (decisions []decision, dormant []track, err error) {
 		}
 		old = withInferences(table, old)
 		old.Pipelines = pipelines[i]
-		if old, err = d.withSource(table, old); err != nil {
+		if old, err = d.withRecords(table, old); err != nil { // first, because a moved target also has the rows of the source
 			return nil, nil, err
 		}
-		if old, err = d.withRecords(table, old); err != nil {
+		if old, err = d.withSource(table, old); err != nil {
 			return nil, nil, err
 		}
 		one, err := d.decideTable(table, d.withDrops(table, d.withLosses(table, old)))

@@ -48,6 +48,8 @@ type Target struct {
 	Conclusive bool // see plugin.Feeds
 	Connected  bool // a named connection has its address
 	Records    []feed.Record
+	// Alike are those of the Records whose feeds read the same rows of the same source as the route.
+	Alike []feed.Record
 	// HasFileOf reports whether it is known to have a file that a run has written. It may be nil.
 	HasFileOf func(jobID string) (bool, error)
 }
@@ -89,9 +91,6 @@ func (d *decider) withSource(table change.Table, old track) (track, error) {
 	if err != nil {
 		return old, err
 	}
-	if likeness == feed.Unsure && d.Resumed { // the run keeps its claim, and the next one decides
-		return old, nil
-	}
 	isEdited := slices.ContainsFunc(old.Routes, func(r route) bool {
 		return !r.Unused && r.Digests[change.Source] != table.Routes[0].Digests[change.Source]
 	})
@@ -99,6 +98,9 @@ func (d *decider) withSource(table change.Table, old track) (track, error) {
 		if err := d.checkUnsure(table, old); err != nil {
 			return old, err
 		}
+	}
+	if likeness == feed.Unsure && d.Resumed { // the run keeps its claim, and the next one decides
+		return old, nil
 	}
 	t := old.clone()
 	if continuesLast := likeness == feed.Same && filed == old.Sources[0].Filed; continuesLast && now.Place != old.Sources[0].Place {
@@ -215,11 +217,15 @@ func (d *decider) withRecords(table change.Table, old track) (track, error) {
 		}
 		was := t.find(is)
 		if was == nil {
-			was = t.findByRecord(table, target.Records)
-			if was == nil {
-				continue
+			if was = t.findByRecord(table, target.Records); was != nil {
+				was.respell(change.Target, is)
 			}
-			was.respell(change.Target, is)
+		}
+		if err := d.checkRival(table, i, was, target); err != nil {
+			return old, err
+		}
+		if was == nil {
+			continue
 		}
 		hasMoved := was.TargetLocation != is.TargetLocation
 		// The consumer of an adopted job may have been replacing the target all along.
@@ -239,6 +245,29 @@ func (d *decider) withRecords(table change.Table, old track) (track, error) {
 		}
 	}
 	return t, nil
+}
+
+// checkRival refuses a target that another feed has filled in the place of this one. was is nil if the target is new to the job.
+func (d *decider) checkRival(table change.Table, index int, was *route, target Target) error {
+	is := table.Routes[index]
+	mayLackRecord := !target.Conclusive || (was != nil && was.Serial == 0)
+	isOwn := func(record feed.Record) bool { return hasFeed(d.tracks, record.Feed) }
+	if is.Overwrites || mayLackRecord || len(target.Alike) == 0 || slices.ContainsFunc(target.Records, isOwn) {
+		return nil
+	}
+	facts := feed.Table{Appends: true, HasRows: d.Contents(table.Name, index) != Empty, Rival: feed.Rival{Source: feed.Same}}
+	if feed.Decide(feed.Facts{Table: facts}) != feed.RefuseUnknownFeed {
+		return nil
+	}
+	return retry.Permanent(advice.Errorf("job %s has appended the rows of the same source to %s from its own position, and this job "+
+		"would add them again; run that job instead, or %s",
+		advice.Plain(target.Alike[0].JobID), advice.Table(is.TargetName), advice.Text(startOver)))
+}
+
+func hasFeed(tracks []track, id string) bool {
+	return slices.ContainsFunc(tracks, func(t track) bool {
+		return slices.ContainsFunc(t.Routes, func(r route) bool { return r.Feed == id })
+	})
 }
 
 // followFiles gives a route the present address of its folder, if that has the files of the last delivery.

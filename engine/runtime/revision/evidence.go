@@ -78,10 +78,22 @@ func (e *evidence) Target(table string, route int) incremental.Target {
 		target.Keeps = true
 		target.Conclusive = r.Target.Conclusive
 		target.Records = r.Found
+		target.Alike = e.alike(r)
 	} else if appending := sink.Tables[at.Table].AppendingSink; appending != nil {
 		target.HasFileOf = func(jobID string) (bool, error) { return e.hasFileOf(appending, jobID) }
 	}
 	return target
+}
+
+// alike returns incremental.Target.Alike.
+func (e *evidence) alike(r *records.Route) (found []feed.Record) {
+	for _, record := range r.Found {
+		readsAlike := record.Role == feed.Cursor && record.Definition == e.definitions[r.Source]
+		if readsAlike && feed.Compare(record.Origin, r.Own.Origin, e.found.Witness.Slots) == feed.Same {
+			found = append(found, record)
+		}
+	}
+	return found
 }
 
 func (e *evidence) Write(ctx context.Context, serials []incremental.Serial) (denied []incremental.Serial, _ error) {
