@@ -275,6 +275,20 @@ func TestP16ASubmitThatDoesNotWaitNamesTheRunToResume(t *testing.T) {
 	d.expect("out.db", countsOfA, "300 300")
 }
 
+func TestP16TheRestoreOfAnUnknownJobReportsTheRowsThatItMayRepeat(t *testing.T) {
+	eachTarget(t, func(d secondDay, upserts bool) {
+		d.startNode()
+		d.file("j.conf", `source { Jdbc { url = "jdbc:sqlite:in.db", table_path = a } }, sink { `+d.sink+" }")
+		for i, id := range []string{"71", "72"} {
+			d.output(0, "seatunnel.sh", "-c", "j.conf", "-r", id)
+			out := d.output(0, "job", "report", id)
+			if hadRows := i > 0; strings.Contains(out, "is not in the state") != (hadRows && !upserts) {
+				d.t.Errorf("the report of job %s is:\n%s", id, out)
+			}
+		}
+	})
+}
+
 func TestP16TheRemediesAfterACanceledExportWork(t *testing.T) {
 	t.Parallel()
 	for _, remedy := range []string{"restore", "forget", "restart"} {

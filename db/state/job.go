@@ -75,6 +75,8 @@ type Submit struct {
 	NoCursors bool `json:",omitempty"`
 	// StartsOver indicates, for a new job, that its user has asked to start over, even if the targets were cut over.
 	StartsOver bool `json:"-"`
+	// UnknownRestore indicates, for a new job, that its user has asked to restore it.
+	UnknownRestore bool `json:"-"`
 	// NamedFile is File for a new job with a name, which its file does not identify.
 	NamedFile string `json:"-"`
 	// Handover says, for a new job, where SeaTunnel has stopped. It is a handover.Record as JSON; empty: none.
@@ -153,6 +155,9 @@ func (j *Jobs) creation(ctx context.Context, s Submit, op string) ([]db.Statemen
 	}
 	if s.StartsOver {
 		out = append(out, j.Notes(s.ID).insert(notekey.StartsOver(), "true"))
+	}
+	if s.UnknownRestore {
+		out = append(out, j.Notes(s.ID).insert(notekey.UnknownRestore(), "true"))
 	}
 	if s.Node != "" {
 		out = append(out, db.S("UPDATE job SET submit_node = ? WHERE id = ?", s.Node, s.ID))

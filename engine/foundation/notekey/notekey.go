@@ -160,6 +160,9 @@ func SuspendedRuns() Set { return set("note:suspended-runs") }
 // JobFile is the path of the file from which a job with a name was submitted. Other jobs have it in an event, see state.FileKind.
 func JobFile() Key { return key("job file") }
 
+// UnknownRestore is "true" if a job began with the request to restore it, and the state did not know it.
+func UnknownRestore() Key { return key("unknown restore") }
+
 // Selection is the feed.Record.Selection of a copy that follows changes.
 func Selection() Key { return key("selection") }
 

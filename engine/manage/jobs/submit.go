@@ -199,6 +199,7 @@ func (s *Service) record(ctx context.Context, next state.Submit, j *submit.Job, 
 		return s.State.Restart(ctx, next, j.Op)
 	}
 	next.RestoredFrom = ""
+	next.UnknownRestore = j.Restore && j.Handover == ""
 	if j.Handover != "" {
 		next.RestoredFrom = state.FromSeaTunnel
 		next.Handover = j.Handover

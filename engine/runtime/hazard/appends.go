@@ -31,8 +31,26 @@ func ReportAppends(ctx context.Context, p *plan.Pipeline, sink *plan.SinkNode, t
 		return
 	}
 	at := place{p, plan.Target{Sink: slices.Index(p.Sinks, sink), Table: table}}
-	reruns.guard.reportLeftRows(ctx, sink, table, task)
+	if reruns.restoresUnknown {
+		reportUnknownRestore(ctx, sink, table, task)
+	} else {
+		reruns.guard.reportLeftRows(ctx, sink, table, task)
+	}
 	logUnknown(ctx, task.Log, reruns.report(ctx, at, task))
+}
+
+// reportUnknownRestore reports that a table may have rows of the run that was to be restored.
+func reportUnknownRestore(ctx context.Context, sink *plan.SinkNode, table int, task plugin.Task) {
+	if !keepsOldRows(ctx, sink, table) {
+		return
+	}
+	task.Report(report.Difference{
+		Code:   report.RowsRepeated,
+		Table:  sink.Tables[table].Table,
+		Cause:  "the job to restore is not in the state and has started from the beginning, so rows that it had written are there twice",
+		Remedy: "in that case, remove the repeated rows from the target",
+		Strict: report.PassesStrict,
+	})
 }
 
 // reportLeftRows reports that a table may get the rows of an unfinished run again, unless the user has agreed to that.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
@@ -48,6 +49,8 @@ type Reruns struct {
 	watches bool                 // the writers compare their rows with those of the runs
 	sinks   uint64               // a hash of the sinks of a job file; 0 for a copy, whose name has its target
 	emptied map[string]time.Time // see emptiedSince
+	// restoresUnknown indicates that the run itself may have had a past, see notekey.UnknownRestore.
+	restoresUnknown bool
 }
 
 // Reruns returns nil unless a pipeline appends rows that another run may append too. It notes the files of the pipeline for the
@@ -81,6 +84,11 @@ func (h *Reruns) find(ctx context.Context, pipeline *plan.Pipeline, task plugin.
 	if err != nil {
 		return err
 	}
+	unknown, err := g.Jobs.Notes(g.JobID).Get(ctx, notekey.UnknownRestore())
+	if err != nil {
+		return err
+	}
+	h.restoresUnknown = unknown != ""
 	name, path, err := g.Jobs.Identity(ctx, run)
 	if err != nil || name+path == "" {
 		return err
