@@ -170,6 +170,10 @@ func (p *play) rename() {
 // returns to the first one after that start.
 func (p *play) useSecondState() {
 	p.finish()
+	if p.meets(targetEvents...) && p.tableTargets() < len(p.targets) { // only a record in a table protects the other targets
+		p.beginDay()
+		p.finish()
+	}
 	first := p.stateName
 	p.stateName = fmt.Sprint("state-", p.revision)
 	p.connected = nil
@@ -184,6 +188,9 @@ func (p *play) useSecondState() {
 	p.await()
 	p.visiting = false
 	p.stateName, p.connected = first, nil
+	if p.complete { // the first state does not know that run
+		p.model.ChangeState()
+	}
 	p.complete = false
 	p.finish()
 }

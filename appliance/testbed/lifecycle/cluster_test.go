@@ -28,6 +28,7 @@ type cluster struct {
 	drained    bool
 	refusal    error         // of the last start
 	nextPeriod int           // the first that no start has included
+	backfilled int           // the first period of the last backfill
 	ahead      time.Duration // of the nodes' clocks
 }
 
@@ -146,6 +147,7 @@ func (c *cluster) backfill() error {
 		return c.jobs("backfill", c.jobName, "--resume")
 	}
 	first := c.nextPeriod
+	c.backfilled = first
 	c.nextPeriod = max(first+1, (c.revision+dayRows-1)/dayRows)
 	c.revision = c.nextPeriod * dayRows // later rows belong to later days
 	// A day is the period of the next day's run.
@@ -166,7 +168,10 @@ type savedJob struct {
 	NextStart    int64 `json:"next_start_ms"`
 	MissingSince int64 `json:"missing_since_ms"`
 	Problem      string
-	Backfill     struct{ Status, Problem string }
+	Backfill     struct {
+		Status, Problem string
+		Done            int
+	}
 }
 
 func (c *cluster) savedJob() savedJob {

@@ -154,3 +154,15 @@ func (p *play) repeatPeriod() {
 	p.noteTargets()
 	p.next.flags = []string{"-i", advice[1], "-i", advice[3]}
 }
+
+// restartBackfill deletes the rows of the period at which a backfill has stopped, and lets the next one begin there.
+func (p *play) restartBackfill() {
+	c := p.cluster
+	c.nextPeriod = c.backfilled + c.savedJob().Backfill.Done
+	p.check(c.jobs("backfill", p.jobName, "--cancel"))
+	first := c.nextPeriod*p.periods.ids + 1
+	for _, t := range p.outputs {
+		t.remove(first, first+p.periods.ids-1)
+	}
+	p.noteTargets()
+}

@@ -261,7 +261,8 @@ func (p *play) eachLink(do func(*link)) {
 }
 
 func (p *play) checkBystanders() {
-	if p.source == "cdc" && !p.meets("cancel", "stop", "lose-state", "lose-disk", "restore-disk", "second-state", "new-target") {
+	hasNewTarget := p.meets("new-target") || (p.meets("reinstall-target") && p.meets("target-alias", "target-port"))
+	if p.source == "cdc" && !hasNewTarget && !p.meets("cancel", "stop", "lose-state", "lose-disk", "restore-disk", "second-state") {
 		if slots := strings.Fields(p.database.sql("SELECT slot_name FROM pg_replication_slots WHERE database = current_database()")); len(slots) > 1 {
 			p.fail("slot", "the job has the replication slots %v", slots)
 		}

@@ -24,6 +24,7 @@ var (
 	sameSourceAdvice = regexp.MustCompile(`--same-source`)
 	rereadAdvice     = regexp.MustCompile(`on_changed_file ?= ?"?read`)
 	forgetAdvice     = regexp.MustCompile(`seikan jobs? forget`)
+	backfillAdvice   = regexp.MustCompile(`delete those rows, cancel the backfill`)
 	dropSlotAdvice   = regexp.MustCompile(`pg_drop_replication_slot\('\w+'\)`)
 	flagAdvice       = regexp.MustCompile(`--yes|--restart`)
 	startOverAdvice  = regexp.MustCompile(`(?i)start[- ](it |the job )?over|(start|submit|as) a new (job|run)|rerun the job|run the (job|same command) again`)
@@ -44,6 +45,8 @@ func (p *play) follow(output string) {
 	case p.visiting: // the user returns to the first state
 	case p.lacksPeriod():
 		p.repeatPeriod()
+	case backfillAdvice.MatchString(output):
+		p.restartBackfill()
 	case mustReload:
 		p.emptyTables()
 		p.next.startOver = true

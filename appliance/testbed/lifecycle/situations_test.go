@@ -38,6 +38,7 @@ var situations = []situation{
 		"keyed periods saved table-append: bad-row",
 		"keyless periods saved table-append: savepoint@source"}},
 	{"backfill-cancel", []string{
+		"query periods saved clickhouse-append: cancel@source",
 		"keyed periods saved table-append: cancel@source"}},
 	{"backfill-again", []string{
 		"keyed periods saved table-append: backfill-again"}},
@@ -67,15 +68,19 @@ var situations = []situation{
 		"keyless incremental copy table-append: target-alias"}},
 	{"unproven-address", []string{
 		"http incremental file table-append: source-port",
+		"http incremental file table-append: source-alias move-target",
 		"http incremental saved table-append: source-alias+change"}},
 	{"unfinished-address", []string{
+		"http incremental file table-append checkpoints: again kill@source source-alias",
 		"keyed incremental saved table-append: time-limit@source source-alias"}},
 	{"rename", []string{
 		"keyed incremental file table-append: rename",
 		"keyed incremental saved table-upsert: rename"}},
 	{"second-state", []string{
-		"keyed incremental file table-append: second-state"}},
+		"keyed incremental file table-append: second-state",
+		"keyed incremental file table-append: new-target second-state"}},
 	{"lost-state", []string{
+		"mongodb full rest clickhouse-append: lose-state@source",
 		"keyed incremental saved table-append: again lose-disk"}},
 	{"lost-checkpoints", []string{
 		"keyed full saved table-append replace checkpoints: restore-disk@source"}},

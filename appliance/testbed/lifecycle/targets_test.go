@@ -143,6 +143,9 @@ func clickhouseTarget(p *play, name string, upserts bool) target {
 	t := target{place{link: l, plugin: "Clickhouse", read: reader(p.name)}, reader(p.name + "_old")}
 	t.url = fmt.Sprintf("clickhouse://%s@%s/%s/%s", p.login("clickhouse"), l.addr, database, p.name)
 	t.options = fmt.Sprintf("host = %q, database = %s, table = %s, %s, support_upsert = %t", l.addr, database, p.name, p.loginOptions("clickhouse"), upserts)
+	t.remove = func(first, last int) {
+		p.clickhouse("ALTER TABLE %s.%s DELETE WHERE id BETWEEN %d AND %d SETTINGS mutations_sync = 1", database, p.name, first, last)
+	}
 	engine := "MergeTree ORDER BY id SETTINGS non_replicated_deduplication_window = 1000"
 	if upserts {
 		engine = "ReplacingMergeTree ORDER BY id"

@@ -108,7 +108,8 @@ func (j *judgment) justifies(d Difference, in Report) bool {
 		mayRepeat := j.whyOnce() == "" || j.gap || j.recent.fromBackup
 		hadOwnRows := slices.ContainsFunc(j.before[j.target], func(r Row) bool { return j.genuine[r] })
 		addsToEarlierRun := j.job.Mode == Full && j.appends() && hadOwnRows
-		return j.repeated > 0 || addsToEarlierRun || (j.appends() && mayRepeat && !disproved)
+		restoresUnknownRun := j.appends() && j.leg.Restores && j.recent.otherState && len(j.leg.Before[j.target]) > 0
+		return j.repeated > 0 || addsToEarlierRun || restoresUnknownRun || (j.appends() && mayRepeat && !disproved)
 	case "rows_extra":
 		return j.rowsThatAre(d.Code) > 0 || j.gap
 	case "rows_missing", "rows_replaced":

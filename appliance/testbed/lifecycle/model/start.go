@@ -104,7 +104,7 @@ func (m *Model) mayRefuse() bool {
 	case m.job.Mode == Continuous:
 		return positionGone
 	case m.job.Mode == Periods:
-		return m.job.Scheduled && unfinished && !m.job.eachAppending(never) && !m.job.continuesExactly(r.Disturbances)
+		return (m.job.Scheduled || r.Canceled) && unfinished && !m.job.eachAppending(never) && !m.job.continuesExactly(r.Disturbances)
 	case m.restarted, r.rewritten != nil && !m.job.Rereads:
 		return true
 	case r.restores && (r.PositionLost || r.otherState || (unfinished && sourceChanged)): // the run may be impossible to restore
