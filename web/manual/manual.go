@@ -35,6 +35,7 @@ type kind int
 
 const (
 	guidePage kind = iota
+	symptomPage
 	connectorPage
 	referencePage
 	changelogPage
@@ -42,6 +43,8 @@ const (
 
 func kindOf(file string) kind {
 	switch top, _, _ := strings.Cut(file, "/"); top {
+	case "troubleshooting.md":
+		return symptomPage
 	case "connectors":
 		return connectorPage
 	case "reference", "compatibility.md", "performance.md": // these two are tables to look up, too

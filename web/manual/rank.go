@@ -9,19 +9,19 @@ import (
 
 // What each kind of evidence adds to a score, if it holds for all terms.
 const (
-	inTitle    = 1.3
+	inTitle    = 1.7
 	inContext  = 0.8
 	inText     = 1.5 // at most, for many mentions in a short section
-	inPassage  = 1.0 // one passage has the terms that the headings lack
+	inPassage  = 0.8 // one passage has the terms that the headings lack
 	asPhrase   = 0.7 // the terms follow each other
-	wholeTitle = 1.4 // the title has no other words
+	wholeTitle = 2.2 // the title has no other words
 )
 
 // usualWords is the length of a typical section, without small words.
 const usualWords = 90
 
-// kindFactor lowers the scores of the pages that fewer readers need.
-var kindFactor = [...]float64{guidePage: 1, connectorPage: 0.85, referencePage: 0.68, changelogPage: 0.4}
+// kindFactor weighs the pages by how many readers need them.
+var kindFactor = [...]float64{symptomPage: 1.2, guidePage: 1, connectorPage: 0.85, referencePage: 0.68, changelogPage: 0.4}
 
 // candidate is a section that has some of the terms.
 type candidate struct {

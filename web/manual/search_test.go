@@ -46,14 +46,14 @@ func TestKeywordsLeadToAUsefulSection(t *testing.T) {
 		"run seatunnel job file":   "switch#run-a-seatunnel-job-file",
 		"migrate from seatunnel":   "switch#coming-from-seatunnel",
 		"read only user role":      "access#roles",
-		"speed up slow copy":       "troubleshooting#a-job-is-slow jobs#throttle",
+		"speed up slow copy":       "troubleshooting#a-job-is-slow jobs#limit-the-load",
 		"node dies failover":       "cluster#when-a-node-crashes",
 		"export parquet to s3":     "connectors-remote-files#export-to-s3",
 		"auto create target table": "job-files#create-the-target-table",
 		"binlog purged":            "troubleshooting#the-binlog",
 
 		"only new rows since last run": "incremental#copy-only-new-rows",
-		"speed up large table copy":    "jobs#throttle",
+		"speed up large table copy":    "jobs#limit-the-load",
 
 		"resume failed job without duplicates":            "jobs#resume-a-failed-run jobs#rerun-a-job-without-duplicates",
 		"migrate existing seatunnel config compatibility": "switch#",
@@ -76,7 +76,7 @@ func TestAUsefulSectionIsInTheShortList(t *testing.T) {
 		"check seatunnel compatibility":    "switch#check-the-job-files",
 		"upgrade version":                  "upgrade#upgrade",
 		"truncate target table":            "job-files#truncate-the-target-table-before-a-load",
-		"rolling upgrade rollback":         "upgrade#upgrade",
+		"rolling upgrade rollback":         "upgrade#roll-back-an-upgrade",
 		"seatunnel unsupported connectors": "reference#not-supported",
 	} {
 		if list := addressesOf(Search(question, ShortList)); !slices.Contains(list, useful) {

@@ -10,7 +10,8 @@ var small = func() map[string]bool {
 	out := map[string]bool{}
 	for w := range strings.FieldsSeq(`a about am an and any are as at be been but by can could did do does doesn don during for from get gets happen
 		happens has have how i if in into is it its me my not of on or our s seikan should so some t that the their them then there these they
-		this to use using via want was way we were what when where whether which who why will with without would you your automatically just possible won instead`) {
+		this to use using via want was way we were what when where whether which who why will with without would you your automatically just possible won instead
+		still halfway mean`) {
 		out[w] = true
 	}
 	return out
