@@ -275,6 +275,50 @@ func TestP16ASubmitThatDoesNotWaitNamesTheRunToResume(t *testing.T) {
 	d.expect("out.db", countsOfA, "300 300")
 }
 
+// failAndForget lets a second run fail, and then starts the job over as the manual says.
+func (d secondDay) failAndForget(start, forget []string) {
+	d.output(0, start...)
+	d.execute("in.db", "INSERT INTO a SELECT id + 300, iif(id = 290, -1, 1), changed + 300 FROM a")
+	d.output(1, start...)
+	d.execute("in.db", "UPDATE a SET total = 1")
+	d.execute("out.db", "DELETE FROM a")
+	d.output(0, forget...)
+}
+
+func TestP16ForgettingAJobEndsItsInterruptedRun(t *testing.T) {
+	const env = "checkpoint.interval = 100, read_limit.rows_per_second = 500"
+	t.Run("local", func(t *testing.T) {
+		eachTarget(t, func(d secondDay, _ bool) {
+			d.write(env, "x")
+			start := []string{"run", "j.conf", "--restore", "last"}
+			d.failAndForget(start, []string{"jobs", "forget", "j"})
+			d.says(1, "position was reset", "run", "j.conf", "--restore", "j")
+			for range 2 {
+				d.output(0, start...)
+				d.expect("out.db", countsOfA, "600 600")
+			}
+		})
+	})
+	t.Run("saved", func(t *testing.T) {
+		d := newSecondDay(t, "")
+		d.startNode()
+		d.save(env, "x", "--after-failure", "resume")
+		start := []string{"job", "run", "j", "--wait"}
+		d.failAndForget(start, []string{"job", "forget", "j"})
+		d.output(0, start...)
+		d.expect("out.db", countsOfA, "600 600")
+	})
+}
+
+func TestP17ACopyKnowsTheJobFileThatFillsItsTarget(t *testing.T) {
+	d := newSecondDay(t, "")
+	d.file("j.conf", `source { Jdbc { url = "jdbc:sqlite:in.db", table_path = a, incremental_column = changed } }, sink { `+d.sink+" }")
+	d.output(0, "run", "j.conf")
+	d.env = []string{"SEIKAN_STATE_DIR=" + filepath.Join(d.dir, "other")}
+	d.says(1, "would add them again", "copy", "sqlite:in.db/a", "sqlite:out.db/a", "--incremental", "changed", "--set", "sink.enable_upsert=false")
+	d.expect("out.db", countsOfA, "300 300")
+}
+
 func TestP16TheRestoreOfAnUnknownJobReportsTheRowsThatItMayRepeat(t *testing.T) {
 	eachTarget(t, func(d secondDay, upserts bool) {
 		d.startNode()

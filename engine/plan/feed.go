@@ -73,10 +73,11 @@ func definingTexts(spec *option.Spec, options *option.Values) map[string]string 
 	for _, f := range block.Fields {
 		o := spec.Find(f.Key)
 		connects := (o != nil && o.Group == option.Connection) || f.Key == option.ConnectionKey || slices.Contains(addressKeys, f.Key)
+		hasCopyDefault := spec.Kind == "source" && o != nil && o.Copy != nil // a copy and a plain job file read the same rows
 		switch {
 		case spec.Kind == "source" && f.Key == "url" && httpServer.MatchString(f.Value.Text):
 			texts[f.Key] = httpServer.ReplaceAllString(secret.Mask(f.Value.Text), "")
-		case !connects:
+		case !connects && !hasCopyDefault:
 			texts[f.Key] = string(conf.JSON(f.Value))
 		}
 	}

@@ -163,6 +163,9 @@ func JobFile() Key { return key("job file") }
 // UnknownRestore is "true" if a job began with the request to restore it, and the state did not know it.
 func UnknownRestore() Key { return key("unknown restore") }
 
+// Abandoned is "true" if a batch run cannot be resumed, because the position from which it began is gone.
+func Abandoned() Key { return key("abandoned") }
+
 // Selection is the feed.Record.Selection of a copy that follows changes.
 func Selection() Key { return key("selection") }
 

@@ -39,7 +39,7 @@ func (v *Service) decide(ctx context.Context, s state.SavedJob, f *schedule.Fact
 		if err != nil {
 			return action, next, err
 		}
-		if f.Claim.Appended && f.Claimant.ID == next.JobID { // a job with a cursor keeps its splits with its claim
+		if (f.Claim.Appended || f.Claim.Abandoned) && f.Claimant.ID == next.JobID { // a job with a cursor keeps its splits with its claim
 			left.Claim = f.Claim
 		}
 		f.Unfinished[next.JobID] = left

@@ -55,6 +55,8 @@ type Claim struct {
 	Appended bool
 	// Exact indicates that the run can continue directly after that part.
 	Exact bool
+	// Abandoned indicates that the last run has lost its claim, together with the position from which it began.
+	Abandoned bool
 }
 
 // Standing is how the record in a target compares with the position.
@@ -128,7 +130,7 @@ func Decide(f Facts) Outcome {
 	mustComplete := f.Claim.Open && f.Claim.Appended
 	wouldDuplicate := t.Appends && t.HasRows
 	hasOtherWriter := rival.Source == Other || rival.Source == Unsure
-	unfinished := (f.Last.End == Failed || f.Last.End == Paused) && !f.Last.Obsolete
+	unfinished := (f.Last.End == Failed || f.Last.End == Paused) && !f.Last.Obsolete && !f.Claim.Abandoned
 	// A new run also finds the rows that were corrected or added since.
 	readsAgain := f.Claim.Open && f.Last.End == Failed && !f.Insists
 	switch {

@@ -18,6 +18,9 @@ import (
 // fails cannot leave its rows under another version's name. It returns the differences that the job's changes have caused. Begin
 // precedes all other calls of an attempt.
 func (l *List) Begin(ctx context.Context, start Start) ([]report.Difference, error) {
+	if err := l.checkNotAbandoned(ctx); err != nil {
+		return nil, err
+	}
 	if _, err := l.Known(ctx); err != nil {
 		return nil, err
 	}
@@ -68,6 +71,9 @@ func (l *List) Begin(ctx context.Context, start Start) ([]report.Difference, err
 	}
 	if d.isVoid(decisions) {
 		return nil, l.giveUp(ctx)
+	}
+	if err := d.releaseRivals(ctx); err != nil {
+		return differences, err
 	}
 	return differences, l.beginRecords(ctx)
 }

@@ -2,12 +2,14 @@ package incremental
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"slices"
 	"time"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/notekey"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/feed"
 	"seikan/storage"
@@ -25,7 +27,8 @@ func OpenClaim(ctx context.Context, jobs *state.Jobs, blobs storage.Store, name,
 	if found {
 		since = last.Submitted
 	}
-	if _, found, err = jobs.LastRun(ctx, name, file, state.InterruptedSince(since)); err != nil || !found {
+	interrupted, found, err := jobs.LastRun(ctx, name, file, state.InterruptedSince(since))
+	if err != nil || !found {
 		return state.Job{}, feed.Claim{}, err
 	}
 	l := List{Jobs: jobs, Blobs: blobs, Log: slog.New(slog.DiscardHandler), folder: folderOf(name, file)}
@@ -33,7 +36,46 @@ func OpenClaim(ctx context.Context, jobs *state.Jobs, blobs storage.Store, name,
 		return state.Job{}, feed.Claim{}, err
 	}
 	r, err := l.findInterrupted(ctx, func(run state.Job) bool { return !run.Finished.Before(since) })
-	return r.job, r.claim, err
+	if err != nil || r.claim.Open {
+		return r.job, r.claim, err
+	}
+	abandoned, err := isAbandoned(ctx, jobs, interrupted.ID)
+	if !abandoned {
+		return state.Job{}, feed.Claim{}, err
+	}
+	return interrupted, feed.Claim{Abandoned: true}, nil
+}
+
+// abandonClaimants keeps the batch runs with some claims from being resumed, which would skip the rows before their positions.
+func (l *List) abandonClaimants(ctx context.Context, claims []string) error {
+	for _, claim := range claims {
+		id, _, _ := owner(claim)
+		run, err := l.Jobs.Job(ctx, id)
+		if err != nil && !errors.Is(err, state.ErrNotFound) {
+			return err
+		}
+		if run.Mode != "BATCH" {
+			continue
+		}
+		if err := l.Jobs.Notes(id).Set(ctx, notekey.Abandoned(), "true"); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func isAbandoned(ctx context.Context, jobs *state.Jobs, id string) (bool, error) {
+	note, err := jobs.Notes(id).Get(ctx, notekey.Abandoned())
+	return note != "", err
+}
+
+// checkNotAbandoned refuses the restore of a run that abandonClaimants has marked.
+func (l *List) checkNotAbandoned(ctx context.Context) error {
+	if abandoned, err := isAbandoned(ctx, l.Jobs, l.JobID); err != nil || !abandoned {
+		return err
+	}
+	return retry.Permanent(advice.Errorf("the job's position was reset after this run was interrupted, so the run cannot continue; " +
+		"start the job again, which copies everything"))
 }
 
 // findInterrupted is OpenClaim among the runs that count.

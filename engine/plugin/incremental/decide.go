@@ -78,6 +78,7 @@ type decider struct {
 	advanced     bool // see List.hasAdvanced
 	claimedItems func() (items, error)
 	isForgotten  func(jobID string) (bool, error)
+	displaced    []routeID // see checkRival
 }
 
 // decide returns the decisions for the tables of the pipeline, and the tracks that the version does not use.

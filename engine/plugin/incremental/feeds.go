@@ -29,6 +29,8 @@ type Evidence interface {
 	Target(table string, route int) Target
 	// Write stores the serials of some feeds, and returns those whose targets have refused that.
 	Write(ctx context.Context, serials []Serial) (denied []Serial, _ error)
+	// Release deletes some records of other feeds from the target of a route, if that is permitted.
+	Release(ctx context.Context, table string, route int, records []feed.Record) error
 }
 
 // Source is the source of a table.
@@ -247,7 +249,8 @@ func (d *decider) withRecords(table change.Table, old track) (track, error) {
 	return t, nil
 }
 
-// checkRival refuses a target that another feed has filled in the place of this one. was is nil if the target is new to the job.
+// checkRival refuses a target that another feed has filled in the place of this one, or displaces that feed if its rows are gone.
+// was is nil if the target is new to the job.
 func (d *decider) checkRival(table change.Table, index int, was *route, target Target) error {
 	is := table.Routes[index]
 	mayLackRecord := !target.Conclusive || (was != nil && was.Serial == 0)
@@ -256,12 +259,29 @@ func (d *decider) checkRival(table change.Table, index int, was *route, target T
 		return nil
 	}
 	facts := feed.Table{Appends: true, HasRows: d.Contents(table.Name, index) != Empty, Rival: feed.Rival{Source: feed.Same}}
-	if feed.Decide(feed.Facts{Table: facts}) != feed.RefuseUnknownFeed {
+	if feed.Decide(feed.Facts{Table: facts}) == feed.Displace {
+		d.displaced = append(d.displaced, routeID{table.Name, index})
 		return nil
 	}
 	return retry.Permanent(advice.Errorf("job %s has appended the rows of the same source to %s from its own position, and this job "+
 		"would add them again; run that job instead, or %s",
 		advice.Plain(target.Alike[0].JobID), advice.Table(is.TargetName), advice.Text(startOver)))
+}
+
+// routeID names a route as Evidence does.
+type routeID struct {
+	table string
+	index int
+}
+
+// releaseRivals deletes the records that checkRival has displaced, so that their feeds are refused in turn.
+func (d *decider) releaseRivals(ctx context.Context) error {
+	for _, r := range d.displaced {
+		if err := d.Evidence.Release(ctx, r.table, r.index, d.Evidence.Target(r.table, r.index).Alike); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func hasFeed(tracks []track, id string) bool {

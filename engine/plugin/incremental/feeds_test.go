@@ -40,6 +40,11 @@ func (s *setting) Write(_ context.Context, serials []Serial) ([]Serial, error) {
 	return nil, nil
 }
 
+func (s *setting) Release(context.Context, string, int, []feed.Record) error {
+	s.records = nil
+	return nil
+}
+
 func (s *setting) start(version string) Start {
 	start := Start{Version: versionOf(version), Upgraded: true, Prunes: func(string) bool { return false }}
 	start.Version.Tables[0].Routes[0].Digests[change.Source] = s.place
@@ -86,6 +91,9 @@ func TestP17ARunIsRefusedBeforeItAppendsRowsAgain(t *testing.T) {
 			differences, err := j.run("2", "job").Begin(t.Context(), start)
 			if c.refusal == "" && (err != nil || len(differences) > 0) {
 				t.Fatalf("got %v and the differences %v", err, differences)
+			}
+			if c.refusal == "" && len(c.next.records) != 1 {
+				t.Fatalf("the target has the records %v", c.next.records)
 			}
 			if c.refusal != "" && (err == nil || !strings.Contains(err.Error(), c.refusal)) {
 				t.Fatalf("got %v, want %q", err, c.refusal)

@@ -361,5 +361,8 @@ func Forget(ctx context.Context, jobs *state.Jobs, blobs storage.Store, name, fi
 	if err := jobs.DropUnfinishedKeys(ctx, name); err != nil { // their runs would skip what is forgotten
 		return false, err
 	}
+	if err := l.abandonClaimants(ctx, in(claimsFolder, slices.Concat(v.stored, without(v.copied, v.stored)))); err != nil {
+		return false, err
+	}
 	return true, l.erase(ctx, v)
 }

@@ -98,6 +98,9 @@ func (d *decider) isVoid(decisions []decision) bool {
 
 // giveUp deletes the claim of a void run, and returns its error.
 func (l *List) giveUp(ctx context.Context) error {
+	if err := l.abandonClaimants(ctx, []string{l.claimName()}); err != nil {
+		return err
+	}
 	if err := l.Blobs.Delete(ctx, l.claimName(), splitsOf(l.claimName())); err != nil {
 		return err
 	}

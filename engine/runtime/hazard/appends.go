@@ -41,7 +41,10 @@ func ReportAppends(ctx context.Context, p *plan.Pipeline, sink *plan.SinkNode, t
 
 // reportUnknownRestore reports that a table may have rows of the run that was to be restored.
 func reportUnknownRestore(ctx context.Context, sink *plan.SinkNode, table int, task plugin.Task) {
-	if !keepsOldRows(ctx, sink, table) {
+	if !appends(ctx, sink, table) {
+		return
+	}
+	if found, err := appending(ctx, sink.Tables[table], task); err == nil && !found.HasRows {
 		return
 	}
 	task.Report(report.Difference{

@@ -96,6 +96,11 @@ func (e *evidence) alike(r *records.Route) (found []feed.Record) {
 	return found
 }
 
+func (e *evidence) Release(ctx context.Context, table string, route int, rivals []feed.Record) error {
+	_, err := e.found.Route(table, route).Target.Write(ctx, e.task, plugin.FeedChange{Release: rivals})
+	return err
+}
+
 func (e *evidence) Write(ctx context.Context, serials []incremental.Serial) (denied []incremental.Serial, _ error) {
 	byTarget := map[*records.Target][]incremental.Serial{}
 	for _, s := range serials {
