@@ -33,7 +33,7 @@ func forgetCommand(t *terminal.Terminal, with connect.JobOpener) *cobra.Command 
 					return err
 				}
 				if !found {
-					const unknown = "no delivery history for %s: no job of this name has delivered anything with discovery_mode = new"
+					const unknown = "no delivery history for %s: no job of this name has a cursor or a list of delivered files"
 					if _, onCluster := l.(connect.ClusterJobs); onCluster {
 						return exit.Error{Code: exit.NotFound, Err: fmt.Errorf(unknown, name)}
 					}

@@ -184,6 +184,9 @@ func (s *Service) checkRestore(ctx context.Context, j *submit.Job, next *state.S
 	if err == nil {
 		err = s.checkNotResumed(ctx, j.ID)
 	}
+	if err == nil {
+		err = incremental.CheckNotAbandoned(ctx, s.State, j.ID)
+	}
 	if err == nil && j.NoRepeat {
 		err = r.CheckNoRepeat(j.ID)
 	}

@@ -18,7 +18,7 @@ import (
 // fails cannot leave its rows under another version's name. It returns the differences that the job's changes have caused. Begin
 // precedes all other calls of an attempt.
 func (l *List) Begin(ctx context.Context, start Start) ([]report.Difference, error) {
-	if err := l.checkNotAbandoned(ctx); err != nil {
+	if err := CheckNotAbandoned(ctx, l.Jobs, l.JobID); err != nil {
 		return nil, err
 	}
 	if _, err := l.Known(ctx); err != nil {

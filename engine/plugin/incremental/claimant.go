@@ -3,6 +3,7 @@ package incremental
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"slices"
 	"time"
@@ -69,13 +70,13 @@ func isAbandoned(ctx context.Context, jobs *state.Jobs, id string) (bool, error)
 	return note != "", err
 }
 
-// checkNotAbandoned refuses the restore of a run that abandonClaimants has marked.
-func (l *List) checkNotAbandoned(ctx context.Context) error {
-	if abandoned, err := isAbandoned(ctx, l.Jobs, l.JobID); err != nil || !abandoned {
+// CheckNotAbandoned returns a state.ErrConflict if the position from which an interrupted run began is gone.
+func CheckNotAbandoned(ctx context.Context, jobs *state.Jobs, id string) error {
+	if abandoned, err := isAbandoned(ctx, jobs, id); err != nil || !abandoned {
 		return err
 	}
-	return retry.Permanent(advice.Errorf("the job's position was reset after this run was interrupted, so the run cannot continue; " +
-		"start the job again, which copies everything"))
+	return retry.Permanent(fmt.Errorf("%w: the job's position was reset after run %s was interrupted; "+
+		"start a new run, which copies everything", state.ErrConflict, id))
 }
 
 // findInterrupted is OpenClaim among the runs that count.
