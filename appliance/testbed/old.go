@@ -72,6 +72,12 @@ func BuildAt(top, commit string) (string, error) {
 	if _, err := os.Stat(kept); err == nil {
 		return kept, nil
 	}
+	// Releases share most of their libraries, which concurrent builds would each compile.
+	turn, err := lockProgram(filepath.Join(cache, "seikan-testbed", "any"))
+	if err != nil {
+		return "", err
+	}
+	defer turn.Close()
 	tree, err := os.MkdirTemp("", "seikan-testbed-")
 	if err != nil {
 		return "", err
