@@ -51,6 +51,8 @@ func TestStoredKeysNeverChange(t *testing.T) {
 		{NewestSection(1), "note:newest section 1"},
 		{FormerTarget("FORMER", "NAMED"), "note:former target FORMER for NAMED"},
 		{JobFile(), "note:job file"},
+		{UnknownRestore(), "note:unknown restore"},
+		{Abandoned(), "note:abandoned"},
 		{Selection(), "note:selection"},
 		{Handover(), "note:handover"},
 		{SeaTunnelZone(), "note:seatunnel zone"},
