@@ -14,6 +14,7 @@ var startGatherers = []string{
 	"engine/manage/submit/claim.go",
 	"engine/plugin/incremental/feeds.go",
 	"engine/plugin/incremental/lost.go",
+	"engine/plugin/incremental/reloaded.go",
 	"engine/plugin/incremental/verdict.go",
 	"engine/runtime/hazard/decide.go",
 	"engine/runtime/hazard/decide_feeds.go",

@@ -133,6 +133,24 @@ func TestP17AnotherStateDoesNotAppendTheSameRows(t *testing.T) {
 	})
 }
 
+func TestP17ACursorDoesNotAppendWhatAnotherJobHasReloaded(t *testing.T) {
+	eachEvents(t, func(e *events) {
+		e.add(2)
+		reload := filepath.Join(e.t.TempDir(), "reload.conf")
+		const text = `source { Jdbc { %s, table_path = events } }
+sink { Jdbc { %s, generate_sink_sql = true, table = events, enable_upsert = false, data_save_mode = DROP_DATA } }`
+		if err := os.WriteFile(reload, fmt.Appendf(nil, text, e.source.jdbc(), e.target.jdbc()), 0o600); err != nil {
+			e.t.Fatal(err)
+		}
+		seikan(e.t, e.t.TempDir(), 0, "run", reload)
+		contains(e.t, e.run(1), "has reloaded", "empty the targets")
+		e.target.expect(eventCounts, "3 3")
+		e.target.run("DELETE FROM events")
+		e.delivers()
+		e.delivers()
+	})
+}
+
 func TestP17ARecordTellsWhetherTheCursorApplies(t *testing.T) {
 	eachEvents(t, func(e *events) {
 		e.target.run("CREATE TABLE dump AS SELECT * FROM seikan_targets")

@@ -64,9 +64,10 @@ type Standing uint8
 
 // The standings.
 const (
-	Agrees Standing = iota // or nothing is known
-	Older                  // the target is new or was restored, and lacks deliveries
-	Newer                  // the target has deliveries that the position lacks
+	Agrees   Standing = iota // or nothing is known
+	Older                    // the target is new or was restored, and lacks deliveries
+	Newer                    // the target has deliveries that the position lacks
+	Reloaded                 // another job has replaced the deliveries, perhaps with rows beyond the position
 )
 
 // Rival is another feed that has a record for the same table.
@@ -121,6 +122,7 @@ const (
 	RefuseUnsureSource
 	RefuseUnknownFeed
 	RefuseLostPosition
+	RefuseReloaded
 	RefuseUnfinished
 )
 
@@ -165,7 +167,9 @@ func Decide(f Facts) Outcome {
 	case rival.Source != None:
 		return takeOver(t)
 
-	case t.Record == Older:
+	case t.Record == Reloaded && wouldDuplicate:
+		return RefuseReloaded
+	case t.Record == Older, t.Record == Reloaded && t.Appends:
 		return Refill
 	case t.Record == Newer && t.Appends:
 		return Repeat

@@ -56,6 +56,9 @@ func TestP17TheDecisionTable(t *testing.T) {
 		"the same, and upserts":        {Facts{Table: Table{HasRows: true, Rival: Rival{Source: Same}}}, Begin},
 		"a cursor on a cloned shard":   {Facts{Table: cursor(Rival{Source: Unsure}, true)}, Begin},
 		"an older target":              {Facts{Table: Table{Record: Older}}, Refill},
+		"a reloaded target":            {Facts{Table: Table{Record: Reloaded, Appends: true, HasRows: true}}, RefuseReloaded},
+		"a reloaded, empty target":     {Facts{Table: Table{Record: Reloaded, Appends: true}}, Refill},
+		"a reloaded target of upserts": {Facts{Table: Table{Record: Reloaded, HasRows: true}}, Begin},
 		"an older state that appends":  {Facts{Table: Table{Record: Newer, Appends: true}}, Repeat},
 		"an older state that upserts":  {Facts{Table: Table{Record: Newer}}, Begin},
 	} {

@@ -11,6 +11,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/change"
+	"seikan/engine/plugin/feed"
 	"seikan/storage"
 )
 
@@ -51,6 +52,7 @@ func (l *List) Begin(ctx context.Context, start Start) ([]report.Difference, err
 		}
 		l.progress = &progress{inherited: d.advanced}
 		d.isForgotten = func(jobID string) (bool, error) { return l.isForgotten(ctx, jobID) }
+		d.findReloader = func(record feed.Record) (string, error) { return l.findReloader(ctx, record) }
 	}
 	decisions, changed, err := d.decide()
 	if err != nil {

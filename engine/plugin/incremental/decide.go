@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"seikan/engine/jobfile/change"
+	"seikan/engine/plugin/feed"
 )
 
 // Contents is what is known about the rows of a target.
@@ -78,6 +79,7 @@ type decider struct {
 	advanced     bool // see List.hasAdvanced
 	claimedItems func() (items, error)
 	isForgotten  func(jobID string) (bool, error)
+	findReloader func(feed.Record) (jobID string, _ error)
 	displaced    []routeID // see checkRival
 }
 

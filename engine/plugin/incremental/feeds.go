@@ -234,6 +234,9 @@ func (d *decider) withRecords(table change.Table, old track) (track, error) {
 		if variesByDesign := hasMoved && (is.Variable || !target.Connected); variesByDesign || t.Adopted {
 			continue
 		}
+		if err := d.checkReloaded(table, i, was, target); err != nil {
+			return old, err
+		}
 		standing, err := d.standingOf(was, target, hasMoved && was.TargetLocation != "")
 		if err != nil {
 			return old, err

@@ -4,7 +4,7 @@ import "context"
 
 // This file writes the serials of a run to the records in its targets. feeds.go reads them.
 
-// beginRecords writes the records that are missing or behind. The tracks must say by then what follows from that.
+// beginRecords writes the records that are missing, behind or marked as reloaded. The tracks must say by then what follows from that.
 func (l *List) beginRecords(ctx context.Context) error {
 	if l.evidence == nil {
 		return nil
@@ -17,8 +17,8 @@ func (l *List) beginRecords(ctx context.Context) error {
 				continue
 			}
 			record, found := recordOf(r.Feed, l.evidence.Target(name, i).Records)
-			if !found || record.Serial < r.Serial {
-				serials = append(serials, Serial{Table: name, Route: i, Feed: r.Feed, Number: r.Serial})
+			if !found || record.Serial < r.Serial || record.ReloadedBy != nil {
+				serials = append(serials, Serial{Table: name, Route: i, Feed: r.Feed, Number: max(r.Serial, record.Serial)})
 			}
 		}
 	}

@@ -116,6 +116,9 @@ func (g *Guard) Admit(ctx context.Context, task plugin.Task, allowed func() erro
 	if err := g.endRivals(ctx, task, allowed); err != nil {
 		return err
 	}
+	if err := g.markReloads(ctx, task, allowed); err != nil {
+		return err
+	}
 	err := g.eachSurveyor(task, allowed, func(t target, task plugin.Task) error {
 		return t.group.Surveyor.BeforeSaveModes(ctx, task, t.Survey)
 	})
