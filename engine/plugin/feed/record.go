@@ -33,7 +33,7 @@ type Record struct {
 	Definition string `json:"definition,omitempty"`
 	// ReloadedBy has the runs of other jobs that have begun to replace the rows of a Cursor with those of the same source.
 	ReloadedBy []string `json:"reloaded_by,omitempty"`
-	// Cleared indicates that the rows count as replaced even if none of those runs has begun a checkpoint.
+	// Cleared indicates that the rows count as replaced even if none of those runs has reached its end.
 	Cleared bool `json:"cleared,omitempty"`
 
 	// RunID and Ledger name the ledger rows of a stream. Ledger is "" if it has none.

@@ -3,7 +3,6 @@ package incremental
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
@@ -46,16 +45,30 @@ func (l *List) findReloader(ctx context.Context, record feed.Record) (string, er
 	return "", nil
 }
 
-// mayHaveCommitted is false only for a run that the state knows to have ended before it began a checkpoint.
+// mayHaveCommitted is for a batch run that publishes only at its end or at a savepoint. It is false only if the state knows that the
+// run has stopped before that.
 func (l *List) mayHaveCommitted(ctx context.Context, jobID string) (bool, error) {
 	run, err := l.Jobs.Job(ctx, jobID)
 	if errors.Is(err, state.ErrNotFound) {
 		return true, nil
 	}
+	wasInterrupted := run.Status == state.Failed || run.Status == state.Canceled
 	wasRestored := run.RunNo > 1 // a restore that fails early hides what the run did before
-	if err != nil || wasRestored || !run.Status.Ended() || run.Status == state.Finished {
+	if err != nil || !wasInterrupted || wasRestored {
 		return true, err
 	}
 	pipelines, err := l.Jobs.Pipelines(ctx, jobID)
-	return slices.ContainsFunc(pipelines, func(p state.Pipeline) bool { return p.LastCheckpoint > 0 }), err
+	if err != nil {
+		return true, err
+	}
+	for _, p := range pipelines {
+		latest, err := l.Jobs.LatestCheckpoint(ctx, jobID, p.ID)
+		if err != nil && !errors.Is(err, state.ErrNotFound) {
+			return true, err
+		}
+		if p.FinalKind != "" || latest.Kind == state.CompletedPoint || latest.Kind == state.Savepoint {
+			return true, nil
+		}
+	}
+	return false, nil
 }

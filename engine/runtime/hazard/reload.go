@@ -83,6 +83,7 @@ func (g *Guard) reloadedRecords(
 	ctx context.Context, found *records.Pipeline, target *records.Target, replaced map[sinkTable]bool,
 ) map[string][]feed.Record {
 	marked := map[string][]feed.Record{}
+	publishesEarly := g.Plan.Env.Streaming || g.Plan.Env.CheckpointInterval > 0
 	for _, route := range target.Routes {
 		if !replaced[sinkTable{target.Sink, route.At.Table}] {
 			continue
@@ -94,7 +95,7 @@ func (g *Guard) reloadedRecords(
 				continue
 			}
 			r.ReloadedBy = append(slices.Clip(r.ReloadedBy), g.JobID)
-			r.Cleared = deletesFirst || !route.HasRows || len(r.ReloadedBy) >= maxReloads
+			r.Cleared = publishesEarly || deletesFirst || !route.HasRows || len(r.ReloadedBy) >= maxReloads
 			marked[r.JobID] = append(marked[r.JobID], r)
 		}
 	}
