@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 
 import { run, useBrowser, variation, visit } from './browser'
 import { isAccessible } from './checks'
@@ -57,7 +57,10 @@ variation('a confirmation follows what others do with the job', async () => {
   await page.getByRole('button', { name: 'Cancel job…' }).click()
   const cancel = page.getByRole('button', { name: 'Cancel job', exact: true })
   await cancel.and(page.locator(':enabled')).waitFor()
-  await page.evaluate(job => fetch(`/api/v1/jobs/${job}/actions`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{"action":"savepoint"}' }), id)
+  await page.evaluate(
+    job => fetch(`/api/v1/jobs/${job}/actions`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{"action":"savepoint"}' }),
+    id,
+  )
   await page.getByText('The job has already ended.').waitFor()
   await cancel.and(page.locator(':disabled')).waitFor()
 })
@@ -84,7 +87,10 @@ variation('several jobs are stopped and restored together by keyboard alone', as
 
   await press('Stop with savepoint…')
   await page.getByText('The savepoints are kept until you delete them.').waitFor()
-  await page.locator(':focus').and(page.getByRole('button', { name: 'Keep running' })).waitFor()
+  await page
+    .locator(':focus')
+    .and(page.getByRole('button', { name: 'Keep running' }))
+    .waitFor()
   for (const colorScheme of ['light', 'dark'] as const) {
     await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })
     await isAccessible(page)
@@ -95,7 +101,10 @@ variation('several jobs are stopped and restored together by keyboard alone', as
   await count('Running', 1)
 
   // The jobs are still selected, and the button that stopped them has given the focus to this one.
-  await page.locator(':focus').and(page.getByRole('button', { name: 'Restore jobs…' })).press('Enter')
+  await page
+    .locator(':focus')
+    .and(page.getByRole('button', { name: 'Restore jobs…' }))
+    .press('Enter')
   await page.getByText('The jobs resume from their savepoints.').waitFor()
   await press('Restore 2 jobs')
   await count('Running', 3)
@@ -112,27 +121,36 @@ variation('a job that could not be changed is named, and the others are changed'
   await page.getByRole('button', { name: 'Cancel 2 jobs' }).click()
   await page.getByText('1 job was not changed.').waitFor()
   await isAccessible(page)
-  expect(await page.getByRole('dialog').getByRole('listitem').allInnerTexts()).toEqual([expect.stringMatching(/^shelf-2\s+The job has changed/), expect.stringMatching(/^shelf-1\s+Canceling/)])
+  expect(await page.getByRole('dialog').getByRole('listitem').allInnerTexts()).toEqual([
+    expect.stringMatching(/^shelf-2\s+The job has changed/),
+    expect.stringMatching(/^shelf-1\s+Canceling/),
+  ])
   await page.keyboard.press('Escape')
   await page.locator('tr', { hasText: 'shelf-1' }).getByText('Canceled').waitFor()
   await page.locator('tr', { hasText: 'shelf-2' }).getByText('Running').waitFor()
 })
 
-test('a running job goes back to a checkpoint', async () => {
+variation('a running job goes back to a checkpoint', async () => {
   // It is a savepoint, because a checkpoint may be displaced by newer ones while the dialog is open.
   const id = await run(endless('shelf-3', 600_000))
   const { page } = await open()
   await visit(page, `/jobs/${id}?section=checkpoints#graph`)
   const status = (text: string) => page.locator('.job-head .status').getByText(text, { exact: true }).waitFor()
   const act = async (action: string, then: string) => {
-    await page.evaluate(([job, body]) => fetch(`/api/v1/jobs/${job}/actions`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body }), [id, JSON.stringify({ action })] as const)
+    await page.evaluate(([job, body]) => fetch(`/api/v1/jobs/${job}/actions`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body }), [
+      id,
+      JSON.stringify({ action }),
+    ] as const)
     await status(then)
   }
   await status('Running')
   await act('savepoint', 'Savepoint')
   await act('restore', 'Running')
 
-  await page.getByRole('button', { name: /^Restore… from checkpoint/ }).last().click()
+  await page
+    .getByRole('button', { name: /^Restore… from checkpoint/ })
+    .last()
+    .click()
   await page.getByText('The job is stopped first.').waitFor()
   await page.getByText(/written to Console again/).waitFor()
   await isAccessible(page)

@@ -71,8 +71,11 @@ variation('a new link revokes the tokens of a user on request', async () => {
   expect(errors).toEqual([])
 })
 
-test('the dialogs of nodes say what happens, in both languages and themes', async () => {
-  for (const [language, theme] of [['en', 'light'], ['zh', 'dark']] as const) {
+variation('the dialogs of nodes say what happens, in both languages and themes', async () => {
+  for (const [language, theme] of [
+    ['en', 'light'],
+    ['zh', 'dark'],
+  ] as const) {
     const { page, errors } = await open({ language, theme, width: language === 'zh' ? 390 : 1440 })
     const en = language === 'en'
     const check = async (button: string) => {
@@ -88,7 +91,11 @@ test('the dialogs of nodes say what happens, in both languages and themes', asyn
     }
     await visit(page, '/nodes')
     await check(en ? 'Add node' : '添加节点')
-    const master = page.getByRole('row').filter({ hasText: en ? 'Master' : '主节点' }).getByRole('link').first()
+    const master = page
+      .getByRole('row')
+      .filter({ hasText: en ? 'Master' : '主节点' })
+      .getByRole('link')
+      .first()
     await master.click()
     await check(en ? 'Transfer leadership…' : '切换主节点…')
     await check(en ? 'Drain…' : '迁出任务…')
@@ -100,7 +107,9 @@ test('events are exported as they are filtered, and open in SQL', async () => {
   const { page, errors } = await open()
   await visit(page, '/events?type=access&since=all')
   const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Export events' }).click()])
-  const [head, ...rows] = readFileSync(await file.path(), 'utf8').trim().split('\n')
+  const [head, ...rows] = readFileSync(await file.path(), 'utf8')
+    .trim()
+    .split('\n')
   expect(head).toContain('event_at,event_type,severity,event,actor')
   expect(rows.length).toBeGreaterThan(0)
   const ofUsers = 'signed_in|sign_in_|user_|token_|link_|role_|password_|query_|connection_|alert_'

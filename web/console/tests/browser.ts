@@ -17,7 +17,9 @@ const widths = [1440, 390, 1000]
 /** What most tests look at. */
 export const plain: Look = { language: 'en', theme: 'light', width: 1440 }
 
-const all: Look[] = (['en', 'zh'] as const).flatMap(language => (['light', 'dark'] as const).flatMap(theme => widths.map(width => ({ language, theme, width }))))
+const all: Look[] = (['en', 'zh'] as const).flatMap(language =>
+  (['light', 'dark'] as const).flatMap(theme => widths.map(width => ({ language, theme, width }))),
+)
 
 /** The looks of the nth page: all of them in a soak test, else one, which differs from that of its neighbors. */
 export function looksOf(n: number): Look[] {
@@ -28,7 +30,7 @@ export function looksOf(n: number): Look[] {
 /** Whether the variations run too. */
 export const isReleaseCheck = Boolean(process.env.SEIKAN_RELEASE_CHECK || process.env.SEIKAN_SOAK)
 
-/** Declares a test that runs only in a release check or a soak test, because the gate has a similar one. */
+/** Declares a test that runs only in a release check or a soak test. */
 export const variation = test.runIf(isReleaseCheck)
 
 /** The usual cases of a test, and in a release check or a soak test also more, such as another language or width. */

@@ -4,7 +4,7 @@ import { expect, inject, onTestFinished, test } from 'vitest'
 import type { JobDetails, Plugin, PluginOption } from '../src/api/client'
 import { begin } from '../src/submit/begin'
 import { withoutSecrets } from '../src/submit/secrets'
-import { run, useBrowser, visit } from './browser'
+import { run, useBrowser, variation, visit } from './browser'
 import { isAccessible } from './checks'
 import { cancel } from './cluster'
 import { talkative } from './jobs'
@@ -63,7 +63,10 @@ sink { Jdbc { url = "jdbc:sqlite:${cluster.dir}/typed.db", password = "${secret}
   expect(await page.getByRole('button', { name: 'Submit job' }).getAttribute('aria-disabled')).toBe('true')
   await write()
   await page.getByText(/Fix line/).waitFor({ state: 'hidden' })
-  for (const [name, path] of [['Preview 10 rows', '/editor/preview'], ['Submit job', '/jobs']]) {
+  for (const [name, path] of [
+    ['Preview 10 rows', '/editor/preview'],
+    ['Submit job', '/jobs'],
+  ]) {
     const answered = page.waitForResponse(r => r.request().method() === 'POST' && r.url().endsWith(path!))
     await page.getByRole('button', { name }).click()
     const answer = await answered
@@ -75,12 +78,14 @@ sink { Jdbc { url = "jdbc:sqlite:${cluster.dir}/typed.db", password = "${secret}
 test('drafts of earlier versions are cleaned before anybody signs in', async () => {
   const { page } = await open(undefined, { signedIn: false })
   await visit(page, '/login')
-  await page.evaluate(() => localStorage.setItem('draft:ben:a', JSON.stringify({ at: 1, stamp: 'a', text: 'user = ben, password = "hunter2"', format: 'hocon', variables: {} })))
+  await page.evaluate(() =>
+    localStorage.setItem('draft:ben:a', JSON.stringify({ at: 1, stamp: 'a', text: 'user = ben, password = "hunter2"', format: 'hocon', variables: {} })),
+  )
   await visit(page, '/login')
   expect(await stored(page)).toMatch(/user = ben, password = \W+re-enter/)
 })
 
-test('an edited job resumes from its savepoint, and starts over only after a confirmation', async () => {
+variation('an edited job resumes from its savepoint, and starts over only after a confirmation', async () => {
   const { page, errors } = await open()
   const id = await run(talkative.replace('talkative', 'edited'))
   const job = () => get<JobDetails>(`/jobs/${id}`)
@@ -93,7 +98,10 @@ test('an edited job resumes from its savepoint, and starts over only after a con
     await file(page).focus()
     await page.keyboard.insertText('\n# changed')
     await page.getByRole('button', { name: 'Submit job' }).click()
-    await page.getByRole('dialog', { name: 'Resume edited with this file?' }).getByText(/resumes from savepoint/).waitFor()
+    await page
+      .getByRole('dialog', { name: 'Resume edited with this file?' })
+      .getByText(/resumes from savepoint/)
+      .waitFor()
   }
   await stopAndEdit()
   await isAccessible(page)

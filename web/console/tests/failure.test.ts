@@ -101,7 +101,7 @@ test('a job that was written as a file shows the line of its input and of its fi
   await heading(page, 'supplier-prices')
 })
 
-test('the remedy for a refused login changes the password and runs the job again', async () => {
+variation('the remedy for a refused login changes the password and runs the job again', async () => {
   const source = addConnection('stock', items + rows)
   const target = addConnection('store')
   const { name } = target

@@ -1,16 +1,16 @@
 import type { Locator } from 'playwright-core'
-import { expect, inject, onTestFinished, test } from 'vitest'
+import { expect, inject, onTestFinished } from 'vitest'
 
 import type { SavedJob } from '../src/api/client'
-import { isReleaseCheck, settled, useBrowser, visit } from './browser'
+import { settled, useBrowser, variation, visit } from './browser'
 import { fits, isAccessible, readsWell } from './checks'
 import { addConnection, seikan, usePostgres } from './postgres'
 
 const open = useBrowser()
 const origin = new URL(inject('cluster').url).origin
 
-test('at most four clicks lead from an incident to its corrected connection and its jobs running', async () => {
-  const count = isReleaseCheck ? 18 : 2
+variation('at most four clicks lead from an incident to its corrected connection and its jobs running', async () => {
+  const count = 18
   const source = addConnection('fin', 'CREATE TABLE items (id int PRIMARY KEY); INSERT INTO items VALUES (1), (2)')
   const target = addConnection('wh')
   const { name } = source

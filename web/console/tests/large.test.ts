@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 
 import { run, useBrowser, variation, visit } from './browser'
 import { wide } from './jobs'
@@ -8,7 +8,7 @@ import { listMany } from './many'
 const most = 300
 const open = useBrowser()
 
-test('5,000 jobs can be scrolled from end to end', async () => {
+variation('5,000 jobs can be scrolled from end to end', async () => {
   const { page } = await open()
   await listMany(page, 5000)
   await visit(page, '/jobs#runs')

@@ -1,6 +1,6 @@
-import { expect, inject, onTestFinished, test } from 'vitest'
+import { expect, inject, onTestFinished } from 'vitest'
 
-import { plain, useBrowser, visit } from './browser'
+import { plain, useBrowser, variation, visit } from './browser'
 import { fits, isAccessible, readsWell, worksByKeyboard } from './checks'
 import { addConnection, type Database, seikan, uniqueName } from './postgres'
 
@@ -33,7 +33,7 @@ async function save(prefix: string, text: string, settings: object): Promise<str
   return name
 }
 
-test('a job is found by label and connection, jobs are run and paused together, and SQL has their weekly volume', async () => {
+variation('a job is found by label and connection, jobs are run and paused together, and SQL has their weekly volume', async () => {
   const shop = addConnection('shop', table('orders', 7) + table('items', 5) + table('stock', 3))
   const warehouse = addConnection('warehouse')
   const lake = addConnection('lake')

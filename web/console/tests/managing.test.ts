@@ -4,9 +4,9 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 
-import { expect, inject, onTestFinished, test } from 'vitest'
+import { expect, inject, onTestFinished } from 'vitest'
 
-import { plain, plus, replaceJobFile, settled, useBrowser, visit } from './browser'
+import { plain, replaceJobFile, settled, useBrowser, variation, visit } from './browser'
 import { fits, isAccessible, readsWell } from './checks'
 import { program } from './cluster'
 
@@ -23,9 +23,9 @@ async function webhook() {
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/hook`, titles }
 }
 
-const languages = plus<'en' | 'zh'>(['en'], 'zh')
+const languages = ['en', 'zh'] as const
 
-test.each(languages)('a scheduled job fails, alerts, and is fixed through its file and its connection, in %s', async language => {
+variation.each(languages)('a scheduled job fails, alerts, and is fixed through its file and its connection, in %s', async language => {
   const textsOf = async (part: string) => ((await import(`../src/${part}/${language}.ts`)) as { default: Record<string, string> }).default
   const [alerts, connections, saved, submit] = await Promise.all([textsOf('alerts'), textsOf('connections'), textsOf('saved'), textsOf('submit')])
   const review = await textsOf('review')

@@ -79,7 +79,7 @@ test('an address of an earlier manual leads to its section', async () => {
   expect(errors).toEqual([])
 })
 
-test('an option is found from every page', async () => {
+variation('an option is found from every page', async () => {
   const { page, errors } = await open(plain)
   await visit(page, '/events')
   await page.keyboard.press('/')

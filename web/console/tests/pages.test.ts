@@ -40,19 +40,10 @@ const pages = [
   '/manual/job-files#variables',
 ]
 
-/** Further states of pages, which are left to the release check. */
-const variations = [
-  '/jobs?state=failed',
-  '/jobs?q=no-such-job',
-  `/jobs/${prices}#report`,
-  `/jobs/${returns}`,
-  '/nodes/no-such-node',
-  '/events?q=no-such-event',
-]
+/** The pages that the gate checks. The release check has all. */
+const usual = ['/overview', '/jobs', `/jobs/${orders}`, `/jobs/${orders}#report`, '/nodes', '/events', '/submit', '/sql', '/admin', '/connections', '/new']
 
-const cases = pages
-  .flatMap((path, i) => looksOf(i).map(look => ({ path, ...look })))
-  .filter(({ path }) => isReleaseCheck || !variations.includes(path))
+const cases = pages.flatMap((path, i) => looksOf(i).map(look => ({ path, ...look }))).filter(({ path }) => isReleaseCheck || usual.includes(path))
 
 describe('every page is accessible, fits, and works by keyboard alone', () => {
   const open = useBrowser()

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 
 import type { Page } from 'playwright-core'
-import { expect, inject, onTestFinished, test } from 'vitest'
+import { expect, inject, onTestFinished } from 'vitest'
 
 import { settled, useBrowser, variation } from './browser'
 import { fits, isAccessible, readsWell, worksByKeyboard } from './checks'
@@ -51,9 +51,13 @@ variation('New job checks each table, its statements solve the problems, and it 
   await button(page, 'public.orders').click()
   await page.getByLabel('Target type of code').selectOption('Other…')
   await page.getByLabel('Target type of code').fill('int')
-  await samples(page).getByRole('row', { name: /Rejected: .*does not fit/ }).waitFor()
+  await samples(page)
+    .getByRole('row', { name: /Rejected: .*does not fit/ })
+    .waitFor()
   await page.getByLabel('Mask of code').selectOption('Hash')
-  await samples(page).getByRole('row', { name: /^1 [0-9a-f]{64}$/ }).waitFor()
+  await samples(page)
+    .getByRole('row', { name: /^1 [0-9a-f]{64}$/ })
+    .waitFor()
   expect(await samples(page).innerText()).not.toContain('seven') // not even as the reason for a rejection
 
   await page.getByLabel('Target name of code').fill('id')
@@ -64,7 +68,7 @@ variation('New job checks each table, its statements solve the problems, and it 
   expect(errors).toEqual([])
 })
 
-test('Edit job masks a column, leaves one out and filters the rows of a running job', slow, async () => {
+variation('Edit job masks a column, leaves one out and filters the rows of a running job', slow, async () => {
   const crm = addConnection(
     'crm',
     `CREATE TABLE accounts (id int PRIMARY KEY);

@@ -29,7 +29,9 @@ test('a question is asked, changed and shared by keyboard alone', async () => {
   await page.keyboard.press('q')
   await page.getByRole('button', { name: 'Saved', exact: true }).press('Enter')
   await page.getByRole('button', { name: 'Which tables received the most rows this week?' }).press('Enter')
-  await cells(page).getByText(/\/returns$/).waitFor()
+  await cells(page)
+    .getByText(/\/returns$/)
+    .waitFor()
   await page.getByRole('button', { name: 'Both' }).press('Enter')
   await page.getByRole('list', { name: 'rows_written by table_name' }).waitFor() // the chart
 
@@ -70,7 +72,7 @@ test('a question is asked, changed and shared by keyboard alone', async () => {
   expect(errors).toEqual([])
 })
 
-test('an error is shown at its place, and a result becomes a chart, a file and a saved query', async () => {
+variation('an error is shown at its place, and a result becomes a chart, a file and a saved query', async () => {
   const { page, errors } = await open({ ...plain, theme: 'dark' })
   await visit(page, '/sql')
   await ask(page, "-- 作业 by hour\nSELECT hour, 'node-' || n AS node,\n  hours * n AS tasks\nFROM generate_series(1, 3) h(hour), generate_series(1, 2) s(n)")
@@ -87,7 +89,12 @@ test('an error is shown at its place, and a result becomes a chart, a file and a
   await page.getByRole('button', { name: 'Export' }).click()
   const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('menuitem', { name: 'CSV' }).click()])
   expect(file.suggestedFilename()).toBe('作业-by-hour.csv')
-  expect(readFileSync(await file.path(), 'utf8').replace('\ufeff', '').split(/\r?\n/).slice(0, 2)).toEqual(['hour,node,tasks', '1,node-1,1'])
+  expect(
+    readFileSync(await file.path(), 'utf8')
+      .replace('\ufeff', '')
+      .split(/\r?\n/)
+      .slice(0, 2),
+  ).toEqual(['hour,node,tasks', '1,node-1,1'])
 
   await page.getByRole('button', { name: 'Query plan' }).click()
   await page.locator('.plan li').first().waitFor()

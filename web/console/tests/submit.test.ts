@@ -97,7 +97,7 @@ test('a job is written, fixed, tried and submitted by keyboard alone', async () 
   expect(errors).toEqual([])
 })
 
-test('files are opened, and variables filled in', async () => {
+variation('files are opened, and variables filled in', async () => {
   const { page, errors } = await open({ ...plain, language: 'zh', theme: 'dark', width: 390 })
   await visit(page, '/submit')
   const [chooser] = await Promise.all([page.waitForEvent('filechooser'), page.getByRole('button', { name: '打开文件' }).click()])
@@ -129,7 +129,7 @@ variation('a template is filled in', async () => {
   expect(errors).toEqual([])
 })
 
-test('what was typed survives a closed tab, but not its secrets', async () => {
+variation('what was typed survives a closed tab, but not its secrets', async () => {
   const { page, errors } = await open()
   const secret = 'seven-quiet-bridges'
   await visit(page, '/submit')
@@ -155,7 +155,7 @@ test('what was typed survives a closed tab, but not its secrets', async () => {
   expect(errors).toEqual([])
 })
 
-test('options are completed', async () => {
+variation('options are completed', async () => {
   const { page } = await open()
   const loaded = page.waitForResponse(/\/api\/v1\/plugins$/)
   await visit(page, '/submit')
@@ -214,7 +214,9 @@ test('completion knows every option of every plugin', async () => {
   let found = 0
   /** Looks for the options at the end of two files that are open there. */
   const look = (options: readonly PluginOption[], path: string, hocon: string, json: string) => {
-    const offered = [complete(hocon, hocon.length, plugins, false), complete(`${json}"`, json.length + 1, plugins, true)].map(offer => new Set(offer?.options.map(o => o.label)))
+    const offered = [complete(hocon, hocon.length, plugins, false), complete(`${json}"`, json.length + 1, plugins, true)].map(
+      offer => new Set(offer?.options.map(o => o.label)),
+    )
     for (const o of options) {
       if (offered.every(labels => labels.has(o.key))) found++
       else missing.push(`${path} ${o.key}`)

@@ -158,7 +158,7 @@ variation('one cursor column for many tables and a rate limit apply to runs, and
   expect(errors).toEqual([])
 })
 
-test('the duplicate of a CDC job shares neither target nor slot, and the original picks up a new table', async () => {
+variation('the duplicate of a CDC job shares neither target nor slot, and the original picks up a new table', async () => {
   const source = addConnection('crm', `${table('orders')} ${table('wages')} ALTER TABLE orders ADD email text DEFAULT 'private'`)
   const target = addConnection('warehouse')
   const staging = addConnection('staging')

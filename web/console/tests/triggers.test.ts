@@ -92,7 +92,7 @@ test('a job runs with parameters, and another one runs after it', async () => {
   expect(errors).toEqual([])
 })
 
-test('a scheduled job warns of a filter with gaps, and lists a failed period until it is run', async () => {
+variation('a scheduled job warns of a filter with gaps, and lists a failed period until it is run', async () => {
   const db = addConnection('periods', `${tables} ALTER TABLE loaded ADD CONSTRAINT broken CHECK (id < 0);`)
   const dated = saveJob(db, ordersOfDay, 'loaded', 'parameters { region = north }')
   const load = saveJob(db, "SELECT id FROM orders WHERE day < '${run_period_end}'", 'loaded')

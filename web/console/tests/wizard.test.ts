@@ -6,18 +6,7 @@ import { expect, inject, test } from 'vitest'
 import { settled, useBrowser, variation, visit } from './browser'
 import { fits, isAccessible, readsWell, worksByKeyboard } from './checks'
 import { addConnection, seikan, uniqueName, usePostgres } from './postgres'
-import {
-  beginJob,
-  chooseTarget,
-  chooseTrigger,
-  copyOnce,
-  editJob,
-  next,
-  openStep,
-  reviewChanges,
-  selectAllTables,
-  start,
-} from './wizard'
+import { beginJob, chooseTarget, chooseTrigger, copyOnce, editJob, next, openStep, reviewChanges, selectAllTables, start } from './wizard'
 
 const open = useBrowser()
 const slow = { timeout: 300_000 }
@@ -112,7 +101,10 @@ test('New job says what is missing, keeps its choices, and asks before it replac
   await next(page)
   await next(page)
   await click(page, 'Save and start')
-  await page.getByRole('dialog').getByText(/Existing data is deleted from .*items/).waitFor()
+  await page
+    .getByRole('dialog')
+    .getByText(/Existing data is deleted from .*items/)
+    .waitFor()
   expect(target.psql('SELECT name FROM copy.items')).toBe('old')
   await start(page, 'Replace data')
   await finished(page)
@@ -167,7 +159,7 @@ variation('an incremental copy gets a table prefix, and all rows reach the new t
   expect(errors).toEqual([])
 })
 
-test('an upload gets its encoding, types and key, and a job without connections opens in the editor', slow, async () => {
+variation('an upload gets its encoding, types and key, and a job without connections opens in the editor', slow, async () => {
   const target = addConnection('prices')
   const { page, errors } = await open({ language: 'en', theme: 'dark', width: 390 })
   await visit(page, '/new?start=upload')
