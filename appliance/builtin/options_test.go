@@ -50,6 +50,9 @@ func TestEveryOptionCounts(t *testing.T) {
 		for _, trial := range all {
 			title := strings.TrimSpace(name + " " + trial.variant)
 			t.Run(title, func(t *testing.T) {
+				if slices.Contains(slowTrials, name) {
+					seeds.Variation(t)
+				}
 				t.Parallel()
 				dir := memoryDir(t)
 				synctest.Test(t, func(t *testing.T) {
@@ -70,6 +73,9 @@ func TestEveryOptionCounts(t *testing.T) {
 		}
 	}
 }
+
+// slowTrials take longer than all others together.
+var slowTrials = []string{"source Kafka", "source LocalFile", "env"}
 
 // optionsOfTheEngine returns the options of a sink that the engine applies and tests.
 func optionsOfTheEngine(spec *option.Spec) []option.Option {

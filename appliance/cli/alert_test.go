@@ -10,9 +10,12 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 func TestAFailureIsReportedOnceAndResolved(t *testing.T) {
+	seeds.Variation(t)
 	h := newHunt(t)
 	node := h.startNode()
 	var outage atomic.Bool

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // loadFiles writes a job that loads the new files of the folder in.
@@ -22,6 +24,7 @@ sink { %s }`, env, options, d.sink))
 }
 
 func TestAChangedFileIsJudgedByItsContent(t *testing.T) {
+	seeds.Variation(t)
 	eachTarget(t, func(d secondDay, upserts bool) {
 		repeats := func(exit int, text, counts string) bool {
 			d.file("in/a.csv", text)
@@ -70,6 +73,7 @@ func TestAFileThatIsReadAgainFailsAStrictJobOnce(t *testing.T) {
 }
 
 func TestAFileThatGrowsAfterAKillDeliversEachRowOnce(t *testing.T) {
+	seeds.Variation(t)
 	eachTarget(t, func(d secondDay, _ bool) {
 		var text strings.Builder
 		growTo := func(rows int) {
@@ -94,6 +98,7 @@ func TestAFileThatGrowsAfterAKillDeliversEachRowOnce(t *testing.T) {
 }
 
 func TestWhatACopyInfersFromNewFilesIsNoEdit(t *testing.T) {
+	seeds.Variation(t)
 	eachTarget(t, func(d secondDay, upserts bool) {
 		args := []string{"copy", "in/", "sqlite:out.db/b", "--set", "discovery_mode=new"}
 		totals := "5 6"
@@ -118,6 +123,7 @@ func TestWhatACopyInfersFromNewFilesIsNoEdit(t *testing.T) {
 }
 
 func TestARestoreReportsOnlyEditsOfDeliveredFiles(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	for _, isEdited := range []bool{false, true} {
 		t.Run(fmt.Sprint("edited=", isEdited), func(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/ports"
+	"seikan/appliance/testbed/seeds"
 )
 
 const oneTime = `source { FakeSource { schema { fields { day = string, seen = timestamp } }, rows = [{kind = INSERT, fields = [a, "2024-05-06T07:08:09"]}] } }`
@@ -76,6 +77,7 @@ func TestARunOutsideUTCNamesTheColumnsUntilTheFormsAreChosen(t *testing.T) {
 }
 
 func TestAParquetFolderKeepsItsFormOfTimes(t *testing.T) {
+	seeds.Variation(t)
 	b := newBench(t)
 	for i, c := range []struct{ first, options, stored string }{
 		{"seikan", "", "2024-05-06 07:08:09"},

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 )
 
 const (
@@ -71,6 +72,7 @@ func TestCopyKeepsCodesKeysAndExistingColumnsAsText(t *testing.T) {
 }
 
 func TestCopyWritesDecimalsToNewColumnarFiles(t *testing.T) {
+	seeds.Variation(t)
 	for _, format := range []string{"parquet", "orc"} {
 		t.Run(format, func(t *testing.T) {
 			b := newBench(t)

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // A copy either keeps what a file says, or names what it has changed and the flag that decides it.
@@ -86,6 +88,7 @@ func TestCopyGuesses(t *testing.T) {
 }
 
 func TestCopyStartsOverForWhatTheSampleLacks(t *testing.T) {
+	seeds.Variation(t)
 	b := newBench(t)
 	filler := strings.Repeat("x", 200)
 	for i, c := range [][3]string{ // usual and odd value, and what becomes of the odd one

@@ -3,9 +3,12 @@ package cli_test
 import (
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 func TestCopyFindsTheRowsOfOtherLayouts(t *testing.T) {
+	seeds.Variation(t)
 	const orders = `<all><order no="7"><day>Mon</day><items><item><sku>x</sku></item><item><sku>y</sku></item></items></order>` +
 		`<order no="8"><items><item><sku>z</sku></item></items></order></all>`
 	b := newBench(t)
@@ -39,6 +42,7 @@ func TestCopyFindsTheRowsOfOtherLayouts(t *testing.T) {
 }
 
 func TestCopyRejectsWhatDoesNotFitALayout(t *testing.T) {
+	seeds.Variation(t)
 	b := newBench(t)
 	b.run("copy", b.file("ragged.json", `[[1,2],[3]]`), "-").check(t, 1, nil, []string{"[3]"})
 	b.run("copy", b.file("cut.json", `[[1,2],[3,4]`), "-").check(t, 1, nil, []string{"cut.json"})

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // put writes a file in a folder that may not exist.
@@ -64,6 +66,7 @@ func TestANullInAJSONArrayIsARejectedRow(t *testing.T) {
 }
 
 func TestTheFolderOfATableIsNoPlainFolder(t *testing.T) {
+	seeds.Variation(t)
 	for _, c := range []struct{ format, log, part string }{
 		{"Delta Lake", "_delta_log/0.json", "day=1"},
 		{"Hudi", ".hoodie/hoodie.properties", "day=1"},

@@ -1,8 +1,13 @@
 package cli_test
 
-import "testing"
+import (
+	"testing"
+
+	"seikan/appliance/testbed/seeds"
+)
 
 func TestAQueryPassesOnDatesInTheTypeOfItsTarget(t *testing.T) {
+	seeds.Variation(t)
 	b := newBench(t)
 	in := b.file("in.csv", "id,day\n1,Jun 12 1998\n")
 	db := "sqlite:" + b.dir + "/a.db/"

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 func TestAKeylessTableThatIsPickedUpHoldsUpNoOther(t *testing.T) {
@@ -32,6 +34,7 @@ sink { Jdbc { url = "jdbc:sqlite:out.db", table = "${table_name}", generate_sink
 }
 
 func TestAnOlderPeriodOfFilesSaysThatItMayReplaceNewerRows(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	day := func(n int) string { return time.Now().UTC().AddDate(0, 0, n-4).Format(time.DateOnly) }
 	for name, c := range map[string]struct {

@@ -14,6 +14,7 @@ import (
 
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/ports"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 )
 
@@ -104,6 +105,7 @@ source { FakeSource { row.num = 600, split.num = 60, split.read-interval = 0, sc
 sink { Console { log.print.data = false } }`
 
 func TestDevPrintsCommandsAndJobSurvivesTheMaster(t *testing.T) {
+	seeds.Variation(t)
 	b := newBench(t)
 	c := b.startDev(3)
 	for _, line := range []string{"submit:  SEATUNNEL_HOME=" + c.dir + "/node-1 bin/seatunnel.sh --config job.conf", "the master; its jobs resume on other nodes", "node-1 | ", "node-2 | ", "node-3 | "} {

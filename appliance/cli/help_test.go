@@ -11,6 +11,7 @@ import (
 
 	"seikan/appliance/cli"
 	"seikan/appliance/cli/cmdline"
+	"seikan/appliance/testbed/seeds"
 )
 
 // eachCommand calls f with c and every command below it.
@@ -117,6 +118,7 @@ func TestHelpExamplesAreValid(t *testing.T) {
 }
 
 func TestLocalCommandsTakeTheNameOfAJob(t *testing.T) {
+	seeds.Variation(t)
 	b := newBench(t)
 	file := b.slow()
 	b.run("run", b.file("good.conf", good), "-q", "-n", "a/b", "--job-id", "1").check(t, 0, nil, nil)

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // awaitCleanups waits until the list of cleanups contains a text.
@@ -15,6 +17,7 @@ func (h *hunt) awaitCleanups(node *process, text string) {
 }
 
 func TestRequestedDeletionsFollowTheCopy(t *testing.T) {
+	seeds.Variation(t)
 	h := newHunt(t)
 	node := h.startNode()
 	h.query("in.db", "CREATE TABLE people (id INTEGER PRIMARY KEY, tax TEXT)")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/db/state"
 )
 
@@ -90,6 +91,7 @@ func TestANewColumnOfAMaskedTableWaits(t *testing.T) {
 }
 
 func TestANewColumnWaitsAlthoughItsSourceHasMoved(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	t.Run("swapped", func(t *testing.T) { moveSourceAndAddColumn(t, "teams", "users") })
 	t.Run("to a new pipeline", func(t *testing.T) { moveSourceAndAddColumn(t, "teams", "rooms", "users") })

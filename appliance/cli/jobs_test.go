@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 func TestJobsHasEverySubcommandAndFlagOfJob(t *testing.T) {
@@ -20,6 +22,7 @@ func TestJobsHasEverySubcommandAndFlagOfJob(t *testing.T) {
 }
 
 func TestJobsActsOnlyWhereItsFlagsSay(t *testing.T) {
+	seeds.Variation(t)
 	b := newBench(t)
 	c := b.startDev(1)
 	file := b.file("good.conf", good)

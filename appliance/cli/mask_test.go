@@ -9,6 +9,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // maskedPeople has the marker in every private value. Row 3 cannot be read, and row 4 has no number as its level.
@@ -161,6 +163,7 @@ func TestHashedKeysJoinAndAreRepaired(t *testing.T) {
 }
 
 func TestTheHashKeyOutlastsTheClusterKey(t *testing.T) {
+	seeds.Variation(t)
 	h := newHunt(t)
 	h.query("in.db", "CREATE TABLE t (email TEXT); INSERT INTO t VALUES ('MARKER'); SELECT 1")
 	h.file("job.conf", fmt.Sprintf(`env { }

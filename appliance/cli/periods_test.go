@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 )
 
 // periods is a saved job that copies the sales of its period. Its source has 4 days, the last of which was yesterday.
@@ -95,6 +96,7 @@ func (p *periods) runListed() {
 const salesTable = "CREATE TABLE t (n INTEGER, id INTEGER, day INTEGER, at TEXT)"
 
 func TestAFailedPeriodIsResumedAndIsAConditionUntilThen(t *testing.T) {
+	seeds.Variation(t)
 	h := newHunt(t)
 	p := savePeriods(h, h.startNode(), salesTable, "enable_upsert = false")
 	console := h.signIn()
@@ -114,6 +116,7 @@ func TestAFailedPeriodIsResumedAndIsAConditionUntilThen(t *testing.T) {
 }
 
 func TestAPeriodThatCannotBeResumedExactlyWaits(t *testing.T) {
+	seeds.Variation(t)
 	h := newHunt(t)
 	p := savePeriods(h, h.startNode(), salesTable, "enable_upsert = false, is_exactly_once = false")
 	p.refuse(1, 3)
@@ -156,6 +159,7 @@ func TestABackfillUpToTodayHasThePeriodsOfTheJobBefore(t *testing.T) {
 }
 
 func TestPeriodsThatUpsertStayInOrder(t *testing.T) {
+	seeds.Variation(t)
 	h := newHunt(t)
 	p := savePeriods(h, h.startNode(), "CREATE TABLE t (n INTEGER, id INTEGER PRIMARY KEY, day INTEGER, at TEXT)", "primary_keys = [id]")
 	h.output(0, "job", "run", "sales")
@@ -192,6 +196,7 @@ func TestAnExplicitSettingWinsOverCatchingUp(t *testing.T) {
 }
 
 func TestARestoreRepeatsNoPeriod(t *testing.T) {
+	seeds.Variation(t)
 	h := newHunt(t)
 	p := savePeriods(h, h.startNode(), salesTable, "enable_upsert = false")
 	h.output(0, "job", "run", "sales")
@@ -257,6 +262,7 @@ sink { Jdbc { url = "jdbc:sqlite:target.db", generate_sink_sql = true, table = t
 }
 
 func TestABackfillContinuesACanceledRunOrStops(t *testing.T) {
+	seeds.Variation(t)
 	h := newHunt(t)
 	node := h.startNode()
 	h.sqlite("source.db")(`CREATE TABLE sales (id INTEGER PRIMARY KEY, day TEXT);

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/plugin"
 )
 
@@ -88,6 +89,7 @@ func TestP16ASavedJobRecoversWithItsCurrentVersion(t *testing.T) {
 }
 
 func TestP16ASavedJobRecoversAfterACancel(t *testing.T) {
+	seeds.Variation(t)
 	eachTarget(t, func(d secondDay, upserts bool) {
 		node := d.startNode()
 		d.save(slowly, "x")
@@ -103,6 +105,7 @@ func TestP16ASavedJobRecoversAfterACancel(t *testing.T) {
 }
 
 func TestP16ASavedJobRecoversAfterItsTimeLimit(t *testing.T) {
+	seeds.Variation(t)
 	eachTarget(t, func(d secondDay, _ bool) {
 		node := d.startNode()
 		d.save(slowly, "x")
@@ -228,6 +231,7 @@ func (d secondDay) follow(refusal string, flags ...string) {
 }
 
 func TestP16ASubmittedJobRecovers(t *testing.T) {
+	seeds.Variation(t)
 	eachTarget(t, func(d secondDay, upserts bool) {
 		d.startNode()
 		submit := []string{"job", "submit", "j.conf", "--wait"}
@@ -333,6 +337,7 @@ func TestP17AFailedReplacementDoesNotStopACursor(t *testing.T) {
 }
 
 func TestP16TheRestoreOfAnUnknownJobReportsTheRowsThatItMayRepeat(t *testing.T) {
+	seeds.Variation(t)
 	eachTarget(t, func(d secondDay, upserts bool) {
 		d.startNode()
 		d.file("j.conf", `source { Jdbc { url = "jdbc:sqlite:in.db", table_path = a } }, sink { `+d.sink+" }")
@@ -347,6 +352,7 @@ func TestP16TheRestoreOfAnUnknownJobReportsTheRowsThatItMayRepeat(t *testing.T) 
 }
 
 func TestP16TheRemediesAfterACanceledExportWork(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	for _, remedy := range []string{"restore", "forget", "restart"} {
 		t.Run(remedy, func(t *testing.T) {
@@ -402,6 +408,7 @@ func (d secondDay) exported() (rows int) {
 }
 
 func TestP16ARejectedRowCountsOnceUntilItsKeyIsDelivered(t *testing.T) {
+	seeds.Variation(t)
 	d := newSecondDay(t, "PRIMARY KEY")
 	node := d.startNode()
 	call := d.signIn()

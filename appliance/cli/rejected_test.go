@@ -7,6 +7,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 func TestARetryOfAFileRowKeepsWhatTheTargetHasSince(t *testing.T) {
@@ -111,6 +113,7 @@ sink { Jdbc { url = "jdbc:sqlite:to.db", database = main, table = t, generate_si
 }
 
 func TestAFullStoreOfRejectedRowsFailsTheJobOrIsReported(t *testing.T) {
+	seeds.Variation(t)
 	h := newHunt(t)
 	h.file("in.csv", "1\n"+strings.Repeat("x\n", 10_002))
 	h.file("load.conf", `env { job.name = load, dirty.max-count = 99999, dirty.keep-all = ${all} }

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // says runs a command, which must exit with code and print a match of pattern.
@@ -89,6 +91,7 @@ sink { Jdbc { url = "jdbc:sqlite:out.db", driver = "org.sqlite.JDBC", generate_s
 }
 
 func TestAContinuousJobOutlastsAnOutage(t *testing.T) {
+	seeds.Variation(t)
 	h := newHunt(t)
 	node := h.startNode()
 	var available atomic.Bool

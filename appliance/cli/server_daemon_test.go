@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 )
 
 // script calls seatunnel-cluster.sh or one of its siblings as a user does whose home this is.
@@ -69,6 +70,7 @@ func (b *bench) stopAll(home string) {
 
 // The guide for separated clusters on one host: both roles from one home, of one user.
 func TestMasterAndWorkerStartFromOneHome(t *testing.T) {
+	seeds.Variation(t)
 	b := newBench(t)
 	port := freeRun(t, 2)
 	home := b.unpacked(map[string]string{

@@ -9,10 +9,12 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 )
 
 func TestACursorMovesWithTheCheckpointStorage(t *testing.T) {
+	seeds.Variation(t)
 	h := newHunt(t)
 	node := h.startNode()
 	console := h.signIn()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 	"seikan/db/views"
 	"seikan/db/views/viewstest"
 )
@@ -30,6 +31,7 @@ const ctrlC = "\x03"
 
 // TestSQLOnATerminal types into the shell as a person does.
 func TestSQLOnATerminal(t *testing.T) {
+	seeds.Variation(t)
 	b := newBench(t)
 	if err := os.Mkdir(b.state, 0o700); err != nil {
 		t.Fatal(err)

@@ -15,6 +15,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/appliance/mux"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/testlog"
 	"seikan/appliance/testbed/wait"
 	"seikan/db/state"
@@ -149,6 +150,7 @@ func TestANodeThatRequiresALoginTakesNoKeyFromAnother(t *testing.T) {
 }
 
 func TestOneMemberWithRequireLoginKeepsAllFromPassingOnTheKey(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	c := newAdmissionTest(t, 3)
 	c.restart(0, false)
@@ -184,6 +186,7 @@ func TestARemovedMemberNoLongerRequiresTheKey(t *testing.T) {
 }
 
 func TestAMemberThatHasLostItsKeyStillRequiresIt(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	c := newAdmissionTest(t, 2)
 	c.restart(0, true)

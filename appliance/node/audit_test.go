@@ -12,11 +12,13 @@ import (
 
 	"seikan/appliance/config"
 	"seikan/appliance/history"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 	"seikan/db/state"
 )
 
 func TestAuditEventsOutlastAnOutageAndAMaster(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	var up atomic.Bool
 	var received sync.Map // numbers by actor

@@ -21,6 +21,7 @@ import (
 	"seikan/appliance/cluster"
 	"seikan/appliance/config"
 	"seikan/appliance/mux"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 	"seikan/db/backup"
 	"seikan/db/state"
@@ -228,6 +229,7 @@ func TestOnlyACertificateOfTheAuthorityAdmitsANode(t *testing.T) {
 }
 
 func TestNodesRenewAfterTheirCertificatesHaveExpired(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	c := newUnstarted(t, 3)
 	c.startSecured(3)
@@ -321,6 +323,7 @@ func TestARemovedHostIsShutOut(t *testing.T) {
 }
 
 func TestTheAuthorityIsRestoredOnNewHosts(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	backups, err := blobs.Open(t.TempDir())
 	noError(t, err)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 
 	"seikan/db/state"
@@ -18,6 +19,7 @@ import (
 
 // TestComparisonsStayInTheHistory: the console compares and repairs, and its list has the results.
 func TestComparisonsStayInTheHistory(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	c := newConsoleTest(t)
 	c.signIn()

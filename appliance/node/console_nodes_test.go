@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 
 	"seikan/web"
@@ -13,6 +14,7 @@ import (
 
 // TestAnAdminChangesNodesInTheConsole changes tags, drains, transfers leadership and removes, on a real cluster.
 func TestAnAdminChangesNodesInTheConsole(t *testing.T) {
+	seeds.Variation(t)
 	c := newConsoleCluster(t, 3)
 	token, err := c.nodes[0].http.accounts.SetupToken(t.Context())
 	if err != nil {

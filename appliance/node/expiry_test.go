@@ -20,6 +20,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/appliance/config"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 	"seikan/db/durable"
 )
@@ -95,6 +96,7 @@ func TestTheMetricsHaveTheCertificatesOfTheBuiltInAuthority(t *testing.T) {
 }
 
 func TestTheClusterWarnsOfCertificatesThatExpire(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	a := newOwnAuthority(t)
 	for _, name := range []string{"ca", "node", "http"} {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"seikan/appliance/api"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 	"seikan/db/state"
 	"seikan/web"
@@ -13,6 +14,7 @@ import (
 )
 
 func TestTheCheckpointOfAnIdleJobIsCurrent(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	ctx := t.Context()
 	c := newConsoleTest(t)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 
 	"seikan/db/state"
@@ -93,6 +94,7 @@ func (c *consoleTest) completed(id string) (out []int64) {
 // TestWhatTheConsoleSaysAboutAnActionIsWhatHappens stops, restores and cancels a job, and compares each confirmation with the state
 // afterwards.
 func TestWhatTheConsoleSaysAboutAnActionIsWhatHappens(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	c := newConsoleTest(t)
 	c.signIn()

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 	"seikan/db/raft"
 )
@@ -15,6 +16,7 @@ func (c *testCluster) votes(i int) bool {
 }
 
 func TestAVoterThatStopsHandsOverItsVoteUnlessItRestarts(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	c := startCluster(t, 5)
 	var voters []int

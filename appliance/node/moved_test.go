@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/cluster"
@@ -22,6 +23,7 @@ func at(dir, key string) func(*config.Config) {
 
 // After a power outage, containers and hosts with DHCP may all have new addresses.
 func TestClusterSurvivesNewAddressesOfAllNodes(t *testing.T) {
+	seeds.Variation(t)
 	var all [3]*Server
 	var disks [3]func(*config.Config)
 	start := func() {

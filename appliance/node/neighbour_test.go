@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 
 	"seikan/engine/manage/submit"
@@ -16,6 +17,7 @@ const small = `{"env":{},"source":[{"plugin_name":"FakeSource","row.num":1,"sche
 // TestSharedCheckpointNamespaceIsReported also loses the disk of the first cluster: restored from its
 // backup, it is still the same cluster.
 func TestSharedCheckpointNamespaceIsReported(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	first, second := newLoner(t), newLoner(t)
 	first.serve()

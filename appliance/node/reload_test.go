@@ -20,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/api"
@@ -197,6 +198,7 @@ func writeCertificate(t *testing.T, dir string, names ...string) *big.Int {
 }
 
 func TestReloadShowsARenewedCertificate(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	dir := t.TempDir()
 	old := writeCertificate(t, dir)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"seikan/appliance/api"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 	"seikan/engine/manage/submit"
 	"seikan/engine/runtime/rpc"
@@ -23,6 +24,7 @@ func (c *testCluster) restart(i int) (announced bool) {
 
 // Of two nodes, only the master votes, so it must hand over its vote before the other one can wait for it.
 func TestARestartedMasterKeepsItsPipelineUnlessItIsDrained(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	c := startCluster(t, 2)
 	ctx := t.Context()

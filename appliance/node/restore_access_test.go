@@ -11,12 +11,14 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/cluster"
 	"seikan/appliance/config"
+	"seikan/appliance/testbed/seeds"
 	"seikan/db/backup"
 	"seikan/db/state"
 	blobs "seikan/storage/local"
 )
 
 func TestARestoreOfAnOlderBackupKeepsLaterRevocations(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	ctx, by := t.Context(), state.Actor{}
 	backups, err := blobs.Open(t.TempDir())

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 
 	"seikan/db/state"
@@ -13,6 +14,7 @@ import (
 
 // TestAChangedFileThatDoesNotFitIsRefusedByTheNode: the check applies to every client, including REST.
 func TestAChangedFileThatDoesNotFitIsRefusedByTheNode(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	c := startCluster(t, 1)
 	s := c.nodes[0]

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"seikan/appliance/local"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 	"seikan/db/state"
 	"seikan/engine/foundation/clock"
@@ -174,6 +175,7 @@ func checkTables(t *testing.T, jobs *state.Jobs, start func(text string) string,
 }
 
 func TestAFailedTableStopsAloneOnACluster(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	c := newConsoleCluster(t, 2)
 	c.signIn()

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"seikan/appliance/api"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/testlog"
 	"seikan/appliance/testbed/wait"
 	"seikan/db"
@@ -164,6 +165,7 @@ func expectOnlyKey(t *testing.T, s *Server, key, former []byte) {
 }
 
 func TestTheKeyIsRotatedUnderARunningJob(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	ctx := t.Context()
 	dir := t.TempDir()
@@ -299,6 +301,7 @@ func TestTheKeyIsRotatedUnderARunningJob(t *testing.T) {
 }
 
 func TestSecretsCanBeEnteredAgainAfterTheKeyIsLost(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	ctx := t.Context()
 	l := newLoner(t)

@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"seikan/appliance/config"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 	"seikan/engine/foundation/keyring"
 	"seikan/web/auth/sso"
@@ -60,6 +61,7 @@ func (b *signOnBrowser) waitFor(s *Server, path, want string) {
 }
 
 func TestSingleSignOnSpansNodesAndEndsOnEveryPort(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	issuer := ssotest.New(t, time.Now)
 	issuer.SetUser("1", "ana", "bi")

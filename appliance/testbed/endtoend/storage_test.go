@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 
 	"seikan/appliance/api"
@@ -125,6 +126,7 @@ func manifests(t *testing.T, blobs storage.Store, id string) []checkpoint.Object
 // checkpoint.timeout, they fail with a warning that names it, and rows keep flowing until it is fast again.
 // (P2, P5)
 func TestASlowStorageIsNoOutage(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	r := remoteOf(t, open.S3)
 	c := startCluster(t, 1, checkpointsAt(r.keys))
@@ -145,6 +147,7 @@ func TestASlowStorageIsNoOutage(t *testing.T) {
 // TestOnlyTheConfiguredNumberOfFailedCheckpointsStopsAJob, whether the storage is offline or just slower than
 // checkpoint.timeout. The job's error names the storage.
 func TestOnlyTheConfiguredNumberOfFailedCheckpointsStopsAJob(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	r := remoteOf(t, open.S3)
 	c := startCluster(t, 1, checkpointsAt(r.keys))

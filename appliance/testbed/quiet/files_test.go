@@ -3,6 +3,7 @@ package quiet
 import (
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/foundation/report"
 )
 
@@ -118,6 +119,7 @@ func TestP18LoadsOfFiles(t *testing.T) {
 }
 
 func TestP18ExportsAndChoices(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	play(t, nil, kind{
 		name: "export",

@@ -131,6 +131,7 @@ func TestSQLite(t *testing.T) {
 }
 
 func TestValuesBeyondTheSample(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	eachSource(t, func(p *trip, r *rand.Rand, source string) {
 		rows := generate(r, chooseKinds(r, 3), 0, 20_000, 1500)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 )
 
 func TestAJobThatAddsLocalTimesKeepsItsCompatibility(t *testing.T) {
@@ -46,6 +47,7 @@ sink { Jdbc { %[1]s, generate_sink_sql = true, table = %[2]s, data_save_mode = %
 }
 
 func TestAJobFileCannotAddLocalTimesOfAnotherZone(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	d := newDatabase(t, "postgres", `CREATE TABLE events (at timestamptz); INSERT INTO events VALUES ('2024-01-01 00:00Z');
 		CREATE TABLE added (at timestamp)`)

@@ -181,6 +181,7 @@ CREATE TABLE empty (id int); CREATE TABLE eu_orders (id int); CREATE TABLE "../u
 
 // TestJobFilesCreateNoConstraints: a job file without the option says what it leaves out, and moves sequences only forward.
 func TestJobFilesCreateNoConstraints(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	source := newShop(t, "sqlite")
 	target := newDatabase(t, "postgres", "CREATE TABLE stores (id serial PRIMARY KEY, code text, manager int, open boolean)")
@@ -204,6 +205,7 @@ sink { Jdbc { url = "jdbc:`+url+`", generate_sink_sql = true } }`)
 }
 
 func TestSequencesThatDefaultsNameByTextAreAdvanced(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	const definitions = `CREATE SEQUENCE ids; CREATE SEQUENCE "It's" INCREMENT 10;
 CREATE TABLE t (id int PRIMARY KEY DEFAULT nextval('IDs'::text), n int NOT NULL DEFAULT nextval('public."It''s"'::varchar));`

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // objectsInMySQL has each kind of object. The names of the views and triggers are not in the order that they need.
@@ -98,6 +100,7 @@ CREATE VIEW smallest AS SELECT id FROM sales ORDER BY n LIMIT 1;
 CREATE VIEW northern AS SELECT id FROM stores WHERE name LIKE 'n%'`
 
 func TestPortableViewsAreTranslated(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	for from, to := range map[string]string{"mysql": "postgres", "mariadb": "sqlite", "postgres": "mariadb", "sqlite": "mysql"} {
 		t.Run(from, func(t *testing.T) {

@@ -135,6 +135,7 @@ CREATE CONSTRAINT TRIGGER slow AFTER INSERT ON t INITIALLY DEFERRED FOR EACH ROW
 }
 
 func TestP16ARepeatedLoadSeesTheCommitOfAKilledOne(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	for _, machine := range []string{"same", "other"} {
 		t.Run(machine, func(t *testing.T) {

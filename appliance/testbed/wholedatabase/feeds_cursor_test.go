@@ -38,7 +38,7 @@ const (
 // eachEvents runs a test on a job that has delivered one row.
 func eachEvents(t *testing.T, test func(*events)) {
 	t.Parallel()
-	for _, kind := range seeds.Plus([]string{"postgres", "mariadb"}, "mysql") {
+	for _, kind := range seeds.Plus([]string{"postgres"}, "mariadb", "mysql") {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			e := newEvents(t, kind)
@@ -266,6 +266,7 @@ func TestAnAccountWithoutRecordsKeepsItsCursor(t *testing.T) {
 }
 
 func TestP17AResumedRunNoticesAReplacedTarget(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	interrupted := func(t *testing.T) *events {
 		e := newEvents(t, "postgres")

@@ -8,6 +8,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // newRole returns the name of a role, which is also its password. Call it before newDatabase, which must clean up first.
@@ -56,6 +58,7 @@ REFRESH MATERIALIZED VIEW sales; SELECT lo_from_bytea(4004, 'new')`)
 }
 
 func TestObjectsThatCannotBeCopiedAreListed(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	server := newDatabase(t, "postgres", "")
 	app, reader := newRole(t, server), newRole(t, server)

@@ -13,7 +13,7 @@ import (
 
 func TestP15CustomSQLDeletesNoRowsThatTheJobHasYetToRead(t *testing.T) {
 	t.Parallel()
-	for _, kind := range kinds {
+	for _, kind := range seeds.Plus(kinds[:2], kinds[2:]...) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			d := newDatabase(t, kind, "CREATE TABLE prices (season int, price int); INSERT INTO prices VALUES (1, 10), (2, 0)")
@@ -50,6 +50,7 @@ sink { Jdbc { %[1]s, generate_sink_sql = true, table = prices, %[3]s } }`, addre
 }
 
 func TestP15CustomSQLAndTheSourceMayJoinOtherTables(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	const (
 		plain  = "DELETE FROM prices WHERE season = 2"
@@ -82,6 +83,7 @@ func TestP15CustomSQLAndTheSourceMayJoinOtherTables(t *testing.T) {
 }
 
 func TestP15AJobReplacesNoTableThatItReadsThroughAFunction(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	const inMySQL = `CREATE FUNCTION own() RETURNS int READS SQL DATA RETURN (SELECT max(price) FROM prices);
 		CREATE FUNCTION outermost() RETURNS int READS SQL DATA RETURN own();
@@ -119,6 +121,7 @@ func TestP15AJobReplacesNoTableThatItReadsThroughAFunction(t *testing.T) {
 }
 
 func TestP15CustomSQLDeletesNoSourceRowsThroughOtherStatements(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	const merge = "MERGE INTO prices p USING seasons s ON s.id = p.season WHEN MATCHED "
 	for kind, c := range map[string]struct {
@@ -154,6 +157,7 @@ func TestP15CustomSQLDeletesNoSourceRowsThroughOtherStatements(t *testing.T) {
 }
 
 func TestP15CustomSQLIsRolledBackIfTheSourceLosesRows(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	const (
 		direct   = "SELECT 2 AS season, price FROM prices WHERE season = 1"

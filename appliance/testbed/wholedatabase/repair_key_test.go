@@ -5,9 +5,12 @@ package wholedatabase
 import (
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 func TestARepairDeletesARowWhoseKeyTheSourceCannotHave(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	source := newDatabase(t, "postgres", `CREATE TABLE texts (id int PRIMARY KEY); INSERT INTO texts VALUES (7), (8);
 		CREATE TABLE wide (id int PRIMARY KEY); INSERT INTO wide VALUES (7);

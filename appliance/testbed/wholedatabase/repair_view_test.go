@@ -5,9 +5,12 @@ package wholedatabase
 import (
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 func TestARepairKeepsTheRowsThatHaveLeftAViewOfThePresent(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	const views = `CREATE TABLE events (id int PRIMARY KEY, day date); INSERT INTO events VALUES (1, '2020-01-01'), (2, '2999-01-01');
 		CREATE VIEW Coming AS SELECT * FROM events WHERE day > current_date; CREATE VIEW nested AS SELECT * FROM Coming;

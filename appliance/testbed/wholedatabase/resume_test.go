@@ -54,6 +54,7 @@ func TestTheSameCommandResumes(t *testing.T) {
 }
 
 func TestAResumedCopyNoticesChanges(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	for want, change := range map[string]func(source, target database){
 		"its rows before the saved position have changed": func(source, _ database) { source.run("UPDATE log SET n = -1 WHERE ctid = '(0,1)'") },

@@ -47,7 +47,7 @@ func (d database) at(address string) database {
 
 func TestP15ATableIsRecognizedAtAnotherAddress(t *testing.T) {
 	t.Parallel()
-	for _, kind := range kinds {
+	for _, kind := range seeds.Plus(kinds[:2], kinds[2:]...) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			d := newDatabase(t, kind, people+"; CREATE VIEW everyone AS SELECT * FROM people")

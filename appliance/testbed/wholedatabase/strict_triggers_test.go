@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 func TestATriggerThatSetsAWrittenColumnFailsAStrictJob(t *testing.T) {
@@ -34,6 +36,7 @@ func TestATriggerThatSetsAWrittenColumnFailsAStrictJob(t *testing.T) {
 }
 
 func TestATriggerThatMayKeepTheValuesPassesAStrictJob(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	const table = "CREATE TABLE prices (id int PRIMARY KEY, stamp timestamp); "
 	source := newDatabase(t, "postgres", table+"INSERT INTO prices VALUES (1, '2020-01-01')")

@@ -193,6 +193,7 @@ func TestRebalancingEndsAndKeepsTheInvariants(t *testing.T) {
 }
 
 func TestSimulationFindsEachMutantOfRebalancing(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	findMutants(t, newStreamingWorld, []knownMutant{
 		{mutantUnanswered, "renewals keep tasks running while no report is answered", 740},

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/connector/jdbc/jdbctest"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
@@ -73,6 +74,7 @@ func noError(t *testing.T, err error) {
 }
 
 func TestOnlyAKeyThatArrivesOnceIsDeferred(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	from := keyedSource(t)
 	const replacing = "data_save_mode = DROP_DATA"

@@ -6,11 +6,13 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/connector/jdbc/jdbctest"
 	"seikan/engine/plugin/plugintest"
 )
 
 func TestAJobSucceedsWithTheGrantsThatItsCheckAsksFor(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	const table = "CREATE TABLE t (id int, name text)"
 	for name, c := range map[string]struct {

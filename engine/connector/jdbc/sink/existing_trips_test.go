@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/connector/jdbc/jdbctest"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
@@ -26,6 +27,7 @@ func (m manyTables) prepareAgain(run string) (plugin.Task, error) {
 }
 
 func TestExistingTablesShareRoundTrips(t *testing.T) {
+	seeds.Variation(t)
 	onPipeliningServers(t, func(t *testing.T, db string) {
 		const tables = 50
 		far, trips := jdbctest.CountRoundTrips(t, db)

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/connector/jdbc/jdbctest"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
@@ -85,6 +86,7 @@ func pendingChange(t *testing.T, s *sink, kind record.ChangeKind, c record.Colum
 }
 
 func TestATableKeepsTheTypesWithWhichItWasCreated(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	for _, c := range []struct{ part, compatible, native string }{
 		{"postgres", "text text text", "uuid json text"},

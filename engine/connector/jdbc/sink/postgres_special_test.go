@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/connector/jdbc/jdbctest"
 )
 
 func TestPostgresInfinityAndNaNArriveInColumnsOfOtherTypes(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	db := jdbctest.PostgresDB(t)
 	for i, c := range []struct{ from, to, a, b string }{

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/connector/jdbc/jdbctest"
 	"seikan/engine/connector/jdbc/source"
 	"seikan/engine/plugin"
@@ -25,6 +26,7 @@ func fewAndMany(t *testing.T, test func(t *testing.T, n int)) {
 }
 
 func TestPostgresConvertsFewAndManyRowsAlike(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	fewAndMany(t, func(t *testing.T, n int) {
 		db := jdbctest.PostgresDB(t)

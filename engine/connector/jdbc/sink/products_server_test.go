@@ -10,6 +10,7 @@ import (
 	"slices"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbctest"
 	"seikan/engine/connector/jdbc/jdbcurl"
@@ -23,6 +24,7 @@ import (
 // files cannot show.
 
 func TestProductsWriteToPostgres(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	for _, c := range []struct {
 		product   jdbcurl.Product

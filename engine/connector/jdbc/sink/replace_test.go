@@ -22,7 +22,7 @@ func onEach(t *testing.T, test func(t *testing.T, full func(t *testing.T) string
 		"MySQL":   func(t testing.TB, statements ...string) string { return jdbctest.MySQLDB(t, "mysql", statements...) },
 		"MariaDB": func(t testing.TB, statements ...string) string { return jdbctest.MySQLDB(t, "mariadb", statements...) }} {
 		t.Run(name, func(t *testing.T) {
-			if name == "PostgreSQL 17" {
+			if name == "PostgreSQL 17" || name == "MariaDB" {
 				seeds.Variation(t)
 			}
 			t.Parallel()

@@ -8,11 +8,12 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/connector/jdbc/jdbctest"
 )
 
 func eachDatabase(t *testing.T, test func(t *testing.T, part string, newDatabase func() string)) {
-	for _, part := range []string{"sqlite", "postgres", "mysql", "mariadb"} {
+	for _, part := range seeds.Plus([]string{"postgres", "mysql"}, "mariadb", "sqlite") {
 		t.Run(part, func(t *testing.T) {
 			t.Parallel()
 			test(t, part, func() string {

@@ -9,13 +9,14 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/connector/jdbc/jdbctest"
 )
 
 // The servers are the test's own, because the transactions of other tests would hold its cursors.
 func TestACursorDoesNotPassAnOpenTransaction(t *testing.T) {
 	t.Parallel()
-	for _, part := range []string{"postgres", "mysql", "mariadb"} {
+	for _, part := range seeds.Plus([]string{"postgres", "mysql"}, "mariadb") {
 		t.Run(part, func(t *testing.T) {
 			t.Parallel()
 			env, prefix := parts.Own(t, part, "TZ=JST-9").Env, strings.ToUpper(part)

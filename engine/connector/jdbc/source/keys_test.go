@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/connector/jdbc/jdbctest"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
@@ -77,7 +78,7 @@ var mysqlKeys = []keyCase{
 // continues.
 func TestEveryRowComesOnceWhateverTheKey(t *testing.T) {
 	t.Parallel()
-	for _, part := range []string{"postgres", "mysql", "mariadb"} {
+	for _, part := range seeds.Plus([]string{"postgres", "mysql"}, "mariadb") {
 		t.Run(part, func(t *testing.T) {
 			t.Parallel()
 			cases := mysqlKeys

@@ -6,12 +6,13 @@ import (
 	"slices"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/connector/jdbc/jdbctest"
 )
 
 func TestQueriesOnServers(t *testing.T) {
 	t.Parallel()
-	for _, part := range []string{"postgres", "mysql", "mariadb"} {
+	for _, part := range seeds.Plus([]string{"postgres", "mysql"}, "mariadb") {
 		t.Run(part, func(t *testing.T) {
 			t.Parallel()
 			var db string

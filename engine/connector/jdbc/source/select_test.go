@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/connector/jdbc/jdbctest"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
@@ -14,6 +15,7 @@ import (
 
 // TestPartsOfATable: what a split has can be read from a copy in any database, and so can the rows with some keys.
 func TestPartsOfATable(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	const columns = " (id BIGINT PRIMARY KEY, name VARCHAR(20), amount DECIMAL(20,0), day DATE)"
 	create := []string{"CREATE TABLE t" + columns}
