@@ -124,7 +124,7 @@ func TestP17AnotherStateDoesNotAppendTheSameRows(t *testing.T) {
 		e.delivers()
 
 		e.state = e.t.TempDir()
-		e.run(0, "--restart")
+		contains(e.t, e.run(0, "--restart"), "rows_repeated")
 		e.target.expect(eventCounts, "7 4")
 		e.target.run("DELETE FROM events")
 		e.state = e.t.TempDir()

@@ -18,6 +18,15 @@ const saveModeKey = "data_save_mode"
 // It follows the save modes of that table, once per job, so the rows of the run itself do not count. reruns may be nil.
 func ReportAppends(ctx context.Context, p *plan.Pipeline, sink *plan.SinkNode, table int, reruns *Reruns, task plugin.Task) {
 	t := sink.Tables[table]
+	if reruns != nil && reruns.restarted[sinkTable{sink, table}] && task.Differences != nil {
+		task.Report(report.Difference{
+			Code:   report.RowsRepeated,
+			Table:  t.Table,
+			Cause:  "the job has started over and the target was not emptied, so the rows that earlier runs have delivered may be there twice",
+			Remedy: "in that case, remove the repeated rows from the target",
+			Strict: report.PassesStrict,
+		})
+	}
 	if !readsAgain(p) || (t.OnAppend == nil && reruns == nil) {
 		return
 	}

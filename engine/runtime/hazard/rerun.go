@@ -51,11 +51,15 @@ type Reruns struct {
 	emptied map[string]time.Time // see emptiedSince
 	// restoresUnknown indicates that the run itself may have had a past, see notekey.UnknownRestore.
 	restoresUnknown bool
+	restarted       map[sinkTable]bool // see restartedCursors
 }
 
 // Reruns returns nil unless a pipeline appends rows that another run may append too. It notes the files of the pipeline for the
 // next run. A job does not fail for its report, so an error is only logged.
 func (g *Guard) Reruns(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, log *slog.Logger) *Reruns {
+	if restarted := g.restartedCursors(pipeline); len(restarted) > 0 {
+		return &Reruns{guard: g, restarted: restarted}
+	}
 	if p.Env.Streaming || p.HandedOver || !readsAgain(pipeline) || pipeline.Source.Source.Traits().Continues {
 		return nil
 	}
