@@ -64,7 +64,7 @@ func TestP17ACopyRefusesLoadedFilesFromAFolderThatRemains(t *testing.T) {
 	b.repeats(0, false, b.copyNew("inbox", "--strict")...)
 	b.wantSQLite(loadedIDs, "1,2")
 	b.run("copy", b.dir+"/done/", "sqlite:"+b.dir+"/shop.db/other", "--set", "discovery_mode=new", "--strict").check(t, 0, nil, nil)
-	b.repeats(0, true, b.copyNew("done", "--restart")...)
+	b.repeats(0, false, b.copyNew("done", "--restart")...)
 	b.wantSQLite(loadedIDs, "1,1,2")
 }
 
