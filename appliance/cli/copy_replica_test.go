@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"seikan/appliance/testbed/kafkatopic"
+	"seikan/appliance/testbed/seeds"
 )
 
 func TestTopicsFillTablesWithForeignKeys(t *testing.T) {
@@ -37,6 +38,7 @@ func TestTopicsFillTablesWithForeignKeys(t *testing.T) {
 }
 
 func TestAddedPartitionsAreReportedOnBothSides(t *testing.T) {
+	seeds.Variation(t)
 	r := newRelay(t, "repartitioned", "CREATE TABLE t (id int PRIMARY KEY, v int); INSERT INTO t SELECT g, 0 FROM generate_series(1, 50) g", "")
 	publisher := r.publish()
 	applier := r.apply()

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 )
 
@@ -145,6 +146,7 @@ func TestACopiedTopicKeepsItsForm(t *testing.T) {
 }
 
 func TestACopyKeepsTheFormOfAFilledTopic(t *testing.T) {
+	seeds.Variation(t)
 	b := newTopicBench(t)
 	b.create("from", 1)
 	for i := range 3 {

@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 )
 
@@ -39,6 +40,7 @@ func pausedWith(p *process, signal os.Signal) []string {
 }
 
 func TestRemoveEndsALocalMirror(t *testing.T) {
+	seeds.Variation(t)
 	h := newHunt(t)
 	source := newPostgres(t, "ended", "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1), (2); CREATE PUBLICATION admins FOR TABLE t")
 	target := newPostgres(t, "ended_copy", "")

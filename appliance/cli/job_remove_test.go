@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 )
 
@@ -60,6 +61,7 @@ sink { Jdbc { url = "jdbc:sqlite:%[1]s.db", generate_sink_sql = true, table = t 
 }
 
 func TestRemovingAJobDropsItsSlotAlthoughAnAdministratorOwnsThePublication(t *testing.T) {
+	seeds.Variation(t)
 	h := newHunt(t)
 	reader := fmt.Sprint("slot_reader_", os.Getpid())
 	source := newPostgres(t, "read_only", `CREATE TABLE orders (id int PRIMARY KEY); INSERT INTO orders VALUES (1); GRANT SELECT ON orders TO PUBLIC;
@@ -90,6 +92,7 @@ sink { Console {} }`, name, source.options, reader, source.name))
 }
 
 func TestASlotThatCannotBeDroppedYetIsRetried(t *testing.T) {
+	seeds.Variation(t)
 	h := newHunt(t)
 	source := newPostgres(t, "pending", "CREATE TABLE orders (id int PRIMARY KEY); INSERT INTO orders VALUES (1), (2)")
 	node := h.startNode()
@@ -139,6 +142,7 @@ sink { Jdbc { url = "jdbc:sqlite:%[1]s.db", generate_sink_sql = true, table = t 
 }
 
 func TestAStreamingJobDropsItsOldTargetAfterTheCopy(t *testing.T) {
+	seeds.Variation(t)
 	h := newHunt(t)
 	source := newPostgres(t, "dropping", "CREATE TABLE orders (id int PRIMARY KEY); INSERT INTO orders VALUES (1), (2)")
 	target := newPostgres(t, "dropped", "CREATE TABLE b (id int PRIMARY KEY)")

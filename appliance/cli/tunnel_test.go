@@ -130,6 +130,7 @@ func (s bastion) testIdentity(t *testing.T) {
 
 // Changes flow from MySQL through one PostgreSQL database to another, and every connection passes the SSH server.
 func TestChangesOutlastAnOutageOfTheSSHTunnel(t *testing.T) {
+	seeds.Variation(t)
 	b := newBench(t)
 	const user = "partstunnel" // of this test alone
 	s := newBastion(t, user)

@@ -193,6 +193,7 @@ UPDATE orders SET id = -id WHERE id %% 499 = %[1]d; INSERT INTO orders SELECT 10
 }
 
 func TestAMirrorReportsALostIcebergTableAndResyncRestoresIt(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	from := newServer(t, "postgres", "lost")
 	to := lake{session: startLakeReaders(t, ""), dir: t.TempDir()}

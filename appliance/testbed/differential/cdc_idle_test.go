@@ -9,12 +9,14 @@ import (
 
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 )
 
 // TestAnIdleJobAdvancesItsSlotOnlyToStoredPositions: the job would refuse a slot that is ahead of its checkpoint. It has enough tables
 // to share their definitions between manifests.
 func TestAnIdleJobAdvancesItsSlotOnlyToStoredPositions(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	own := parts.Own(t, "postgres")
 	s := contract.NewShell(t)

@@ -10,11 +10,13 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/contract"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 )
 
 // TestChangesKeepInstantsAndHistory reads the instants of MySQL as local times of Shanghai, from the snapshot and from the log.
 func TestChangesKeepInstantsAndHistory(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	const instant, shifted = "1750212000", "1750240800"
 	from := newServer(t, "MySQL", "meaning")

@@ -14,11 +14,13 @@ import (
 
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 )
 
 // TestEveryNodeDoesItsShare adds, restarts, drains and kills nodes while their jobs copy changes. (P14)
 func TestEveryNodeDoesItsShare(t *testing.T) {
+	seeds.Variation(t)
 	env := parts.Env(t, "postgres", "POSTGRES_ADDR", "POSTGRES_DB", "POSTGRES_USER", "POSTGRES_PASSWORD")
 	m := newMirrors(t, env, 3, testbed.Options{Lease: 20 * time.Second}) // outlasts a change of master on a busy machine
 	m.Gate("hurry-rebalancing").Release()

@@ -16,6 +16,7 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 	"seikan/db/state"
 )
@@ -170,6 +171,7 @@ func TestJobsAvoidANodeThatTheirServerRefuses(t *testing.T) {
 }
 
 func TestJobsWaitForAFullServerAndForTheirConnection(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	c := newCopies(t, 1, testbed.Options{}, 1, 100)
 	occupant, err := pgx.Connect(t.Context(), fmt.Sprintf("postgres://%[1]s:copies-secret@%s/%[1]s", c.name, c.env["POSTGRES_ADDR"]))

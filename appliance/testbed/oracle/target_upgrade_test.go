@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 )
 
 // oldTargets is the commit of release 0.5.0, the last one that ignored the option schema.
@@ -74,6 +75,7 @@ const keepsWriting = "keeps writing to"
 var remedyChoices = regexp.MustCompile(`without the option schema: (table = ".*?) for \S+, or (table = ".*?) for `)
 
 func TestAJobOfAnEarlierReleaseKeepsItsTargetUntilTheUserChooses(t *testing.T) {
+	seeds.Variation(t)
 	for _, c := range []struct{ name, options, formerSQL, former string }{
 		{"schema", `schema = opt, table = "TABLE"`, "public.t1q", "public/table"},
 		{"parts", `table = "HOME.opt.TABLE"`, `HOME."opt.t1q"`, "HOME/opt.table"},
@@ -114,6 +116,7 @@ func TestAJobOfAnEarlierReleaseKeepsItsTargetUntilTheUserChooses(t *testing.T) {
 }
 
 func TestCursorsVerifyAndLineageFollowTheTargetOfTheSink(t *testing.T) {
+	seeds.Variation(t)
 	u := newUpgrade(t, "follow")
 	u.inPostgres(u.home, "create table src.orders (id int primary key); insert into src.orders values (1)")
 	job := func(name string) string {

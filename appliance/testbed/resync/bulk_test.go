@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 )
 
 const users = "CREATE TABLE users (id int PRIMARY KEY, mail varchar(20), UNIQUE (mail)); "
@@ -96,6 +97,7 @@ func TestAJobThatBecomesAMirrorIsOutOfSyncUntilAResync(t *testing.T) {
 }
 
 func TestAStrictJobCanResyncTheTableForWhichItFailed(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	j := newJob(t, "mysql", "postgres")
 	j.source.run(users + "INSERT INTO users VALUES (1, 'a')")

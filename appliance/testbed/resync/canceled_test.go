@@ -105,6 +105,7 @@ func TestARestoreAfterACancelRepeatsNoRowsThatItsLedgerKnows(t *testing.T) {
 }
 
 func TestAJobThatStartsAtTheEndOfTheLogReportsTheGapAfterACancel(t *testing.T) {
+	seeds.Variation(t)
 	eachWay(t, "mysql", func(j *job) {
 		j.source.run(users)
 		j.tables = "users"
@@ -178,6 +179,7 @@ func TestFailedStartsDoNotHideAGap(t *testing.T) {
 }
 
 func TestAJobThatStartsAtItsSlotMissesNothingAfterACancel(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	j := newJob(t, "postgres", "mysql")
 	j.source.run(users)
@@ -212,6 +214,7 @@ func TestAnAppendOnlyTableFollowsTheNewSlotAfterACancel(t *testing.T) {
 }
 
 func TestAnIdleJobWithAKeylessTableContinuesAtItsSlotAfterACancel(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	j := newJob(t, "postgres", "mysql")
 	j.source.run("CREATE TABLE visits (n int); ALTER TABLE visits REPLICA IDENTITY FULL")

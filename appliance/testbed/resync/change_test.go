@@ -64,6 +64,7 @@ func TestP13AColumnThatTheSourceExcludesAllowsNull(t *testing.T) {
 }
 
 func TestP13ATableThatReturnsGetsItsDroppedTargetAgain(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	j := newJob(t, "postgres", "postgres")
 	j.source.run(`CREATE TABLE stays (id int PRIMARY KEY); INSERT INTO stays VALUES (1);

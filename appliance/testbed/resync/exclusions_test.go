@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 	"seikan/db/state/statetest"
 	"seikan/engine/foundation/notekey"
 )
@@ -18,6 +19,7 @@ const (
 )
 
 func TestANewRunExcludesARenamedColumn(t *testing.T) {
+	seeds.Variation(t)
 	eachWay(t, "mysql", func(j *job) {
 		resubmit := func(changes string) {
 			j.stop()
@@ -76,6 +78,7 @@ func (j *job) forgetExclusionNotes() {
 }
 
 func TestANewSnapshotExcludesARenamedColumn(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	j := newJob(t, "postgres", "postgres")
 	j.source.run(accounts)

@@ -8,9 +8,11 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 )
 
 func TestACopyKeepsOrReportsAMemberThatTheCatalogMisspells(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	login := regexp.MustCompile(`url = "jdbc:(\w+://)(.*)", username = "(.*)", password = "(.*)"`)
 	url := func(d database) string { return login.ReplaceAllString(d.login, "$1$3:$4@$2") }

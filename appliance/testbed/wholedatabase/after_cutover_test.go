@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/connector/jdbc/jdbctest"
 )
 
@@ -17,6 +18,9 @@ func TestP15TheTargetRemembersItsCutover(t *testing.T) {
 	t.Parallel()
 	for from, to := range map[string]string{"postgres": "mariadb", "mariadb": "sqlite", "mysql": "postgres"} {
 		t.Run(from, func(t *testing.T) {
+			if from != "mysql" {
+				seeds.Variation(t)
+			}
 			t.Parallel()
 			source, target := oneUser(t, from), newDatabase(t, to, "")
 			targetURL, _, _ := strings.Cut(target.url, "?")
@@ -48,6 +52,7 @@ func TestP15TheTargetRemembersItsCutover(t *testing.T) {
 }
 
 func TestP15ACutoverHoldsHoweverTheCopyIsSpelled(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	role := fmt.Sprint("colleague_", os.Getpid())
 	server := newDatabase(t, "postgres", fmt.Sprintf("CREATE ROLE %s LOGIN PASSWORD '%[1]s'", role))

@@ -64,6 +64,7 @@ func TestTheCutoverEqualizesDefinitionsWithinPostgreSQL(t *testing.T) {
 }
 
 func TestTheCutoverEqualizesDefinitionsFromMySQL(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	for _, to := range []string{"mysql", "mariadb", "postgres", "sqlite"} {
 		t.Run(to, func(t *testing.T) {

@@ -6,9 +6,12 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 func TestAChangedTypeKeepsTheDefaultOfTheUser(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	for kind, retype := range map[string]string{
 		"postgres": `ALTER TABLE t ALTER code TYPE int USING code::int, ALTER day TYPE timestamp, ALTER word TYPE int USING word::int,

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 )
 
@@ -37,6 +38,7 @@ func (d database) begin(statements string) (commit func()) {
 }
 
 func TestACutoverSaysThatItWaitsForALockedTable(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	const waits = "waiting for an open transaction that has locked a table"
 	for _, kind := range []string{"postgres", "sqlite"} { // another engine makes the command read the catalog before the job
@@ -62,6 +64,7 @@ func TestACutoverSaysThatItWaitsForALockedTable(t *testing.T) {
 }
 
 func TestARepeatedCutoverFailsForRecreatedTables(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	for _, kind := range []string{"mysql", "mariadb", "sqlite"} {
 		t.Run(kind, func(t *testing.T) {

@@ -84,6 +84,7 @@ func TestP17AMirrorContinuesAtOtherAddresses(t *testing.T) {
 }
 
 func TestP17AMirrorFromAnotherStateNamesTheOldSlot(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	source, target := followed(t, "postgres"), newDatabase(t, "postgres", "")
 	state := t.TempDir()
@@ -206,6 +207,7 @@ func TestP16AMirrorNoticesARestoreWhileItRuns(t *testing.T) {
 }
 
 func TestP17ARehearsalInACopyOfTheTargetLeavesTheMirrorAlone(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	source, target := followed(t, "postgres"), newDatabase(t, "sqlite", "")
 	state := t.TempDir()

@@ -7,9 +7,12 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 func TestUUIDsFillTheColumnsOfDjangoAndSuperset(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	const first, second = "393f6a83-c7df-4be9-8656-06fe84e08c20", "0000000a-0000-4000-8000-00000000ff00"
 	const stray = "ffffffffffffffffffffffffffffff00"
@@ -41,6 +44,7 @@ func TestUUIDsFillTheColumnsOfDjangoAndSuperset(t *testing.T) {
 }
 
 func TestAFloatKeepsItsShortestFormUnlessTheColumnHasTheOther(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	const long = "0.10000000149011612"
 	source := newDatabase(t, "mariadb", `CREATE TABLE few (id int PRIMARY KEY, fresh float, old float); INSERT INTO few VALUES (1, 0.1, 0.1);
@@ -62,6 +66,7 @@ func TestAFloatKeepsItsShortestFormUnlessTheColumnHasTheOther(t *testing.T) {
 }
 
 func TestAMirrorFollowsFloatsThatBecomeDoubles(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	for kind, widen := range map[string]string{"mariadb": "MODIFY hours double", "postgres": "ALTER hours TYPE float8"} {
 		source := newDatabase(t, kind, "CREATE TABLE t (id int PRIMARY KEY, hours float4); INSERT INTO t VALUES (1, 0.1)")
@@ -79,6 +84,7 @@ func TestAMirrorFollowsFloatsThatBecomeDoubles(t *testing.T) {
 
 // Each column gets values that its type stores in another form. Each wrong value is a near one.
 func TestVerifyAcceptsWhatAColumnMakesOfAValue(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	type column struct{ from, values, to, wrong string }
 	members := []column{
@@ -141,6 +147,7 @@ func TestARepairOfUnreadableRowsSucceeds(t *testing.T) {
 }
 
 func TestATextIsNotTakenForThePositionOfAMember(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	source := newDatabase(t, "postgres", "CREATE TABLE t (id int PRIMARY KEY, e text, s text); INSERT INTO t VALUES (1, '5', 'a,7')")
 	target := newDatabase(t, "mariadb", "CREATE TABLE t (id int PRIMARY KEY, e enum('1','2','5'), s set('a','7'))")

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // newApplication returns the databases of an application in two engines. Its installer has filled the second.
@@ -60,6 +62,7 @@ func TestACopyFillsTheTablesOfAnApplication(t *testing.T) {
 }
 
 func TestACutoverComparesOnlyTheRowsOfAnApplication(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	source, target := newApplication(t)
 	source.run("INSERT INTO users (id, name) VALUES (4, 'gone'); INSERT INTO posts VALUES (md5('c'), 4)")
@@ -123,6 +126,7 @@ func TestPartialIndexesPassBetweenSQLiteAndPostgreSQL(t *testing.T) {
 }
 
 func TestTheErrorValueOfAnEnumIsCopied(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	const rows = "SELECT id, k + 0, blank + 0, note FROM p ORDER BY id"
 	for _, kind := range []string{"mysql", "mariadb"} {

@@ -2,7 +2,11 @@
 
 package wholedatabase
 
-import "testing"
+import (
+	"testing"
+
+	"seikan/appliance/testbed/seeds"
+)
 
 func TestConvertedValuesAreNoDifferences(t *testing.T) {
 	t.Parallel()
@@ -38,6 +42,7 @@ func TestVerifyFindsEachWrongValueAndNoRightOne(t *testing.T) {
 }
 
 func TestValuesThatAnApplicationKeepsInItsOwnWayAreCopied(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	source := newDatabase(t, "mariadb", `CREATE TABLE t (id int PRIMARY KEY, ids json) DEFAULT COLLATE utf8mb4_bin;
 		INSERT INTO t VALUES (1, '["x", "a \\"b\\"", null]');

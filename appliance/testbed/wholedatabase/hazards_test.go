@@ -120,6 +120,9 @@ func TestP15EveryFrontEndMeetsEveryHazard(t *testing.T) {
 	cluster := testbed.StartCluster(t, 1, testbed.Options{Programs: []string{testbed.Seikan(t)}})
 	for kind, arrange := range situations {
 		cluster.Subtest(t, string(kind), func(t *testing.T) {
+			if kind != hazard.SameTable && kind != hazard.ProtectedData && kind != hazard.OutsideRows {
+				seeds.Variation(t)
+			}
 			s := arrange(t)
 			s.check(t)
 			for i, run := range []func(){

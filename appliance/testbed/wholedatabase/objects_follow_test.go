@@ -5,10 +5,13 @@ package wholedatabase
 import (
 	"syscall"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 // TestTheCutoverCreatesTheObjectsThatTheSourceHasByThen changes partitions, functions and views while the copy follows.
 func TestTheCutoverCreatesTheObjectsThatTheSourceHasByThen(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	source := films(newDatabase(t, "postgres", ""))
 	target := newDatabase(t, "postgres", "")

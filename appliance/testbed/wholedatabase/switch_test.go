@@ -18,6 +18,7 @@ import (
 // These tests check that an application can switch to the target once a cutover has exited with 0.
 
 func TestACutoverNeedsAReplicaThatHasCaughtUp(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	for kind, c := range map[string]struct{ attach, delay string }{
 		"mysql": {
@@ -107,6 +108,7 @@ func TestACutoverAdvancesOrNamesEachSequence(t *testing.T) {
 }
 
 func TestACutoverNamesTheSequencesThatItDoesNotAdvance(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	source := newDatabase(t, "mariadb", "CREATE TABLE t (id int AUTO_INCREMENT PRIMARY KEY); INSERT INTO t VALUES (100)")
 	for script, want := range map[string]string{
@@ -124,6 +126,7 @@ func TestACutoverNamesTheSequencesThatItDoesNotAdvance(t *testing.T) {
 }
 
 func TestASchemaChangeLeavesTheRestOfAnApplicationsColumnAlone(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	const id = "c4ca4238-a0b9-2382-0dcc-509a6f75849b"
 	t.Run("postgres", func(t *testing.T) {
@@ -213,6 +216,7 @@ func TestACutoverReportsTheRowsThatAnInstallerHasLeft(t *testing.T) {
 
 // TestACutoverKeepsWhatTheUserHasAddedToColumns lets the source drop the same parts from other columns, which the target must follow.
 func TestACutoverKeepsWhatTheUserHasAddedToColumns(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	statements := map[string]struct{ add, drop string }{
 		"postgres": {

@@ -32,6 +32,7 @@ func TestUnloggedTablesAreCopiedAtTheCutover(t *testing.T) {
 }
 
 func TestGeneratedColumnsFollowSchemaChanges(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	source := newDatabase(t, "postgres", `CREATE FUNCTION triple(int) RETURNS int IMMUTABLE RETURN $1 * 3;
 		CREATE TABLE t (id numeric PRIMARY KEY, n int, share numeric NOT NULL GENERATED ALWAYS AS (n / 3.0) STORED, body text,

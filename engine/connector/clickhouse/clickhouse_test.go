@@ -166,6 +166,7 @@ func TestDottedArraysAndEnumNumbers(t *testing.T) {
 }
 
 func TestChangesInExistingTables(t *testing.T) {
+	seeds.Variation(t)
 	s := newSite(t)
 	s.sql("CREATE TABLE shard (id Int32, name String) ENGINE = MergeTree ORDER BY id")
 	for table, engine := range map[string]string{"plain": "MergeTree ORDER BY id", "sorted": "ReplacingMergeTree ORDER BY (name, id)",

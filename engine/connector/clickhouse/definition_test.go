@@ -11,6 +11,7 @@ import (
 )
 
 func TestCopyKeepsTheDefinition(t *testing.T) {
+	seeds.Variation(t)
 	s := newSite(t)
 	url := "clickhouse://" + s.addr + "/parts/"
 	same := func(query, from, to string) { s.returns(query+to, s.sql(query+from)) }

@@ -10,10 +10,12 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/contract"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 )
 
 func TestInstantsAndHistories(t *testing.T) {
+	seeds.Variation(t)
 	s := newSite(t)
 	s.instants()
 	s.instantsInKeys()

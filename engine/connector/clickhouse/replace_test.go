@@ -17,6 +17,7 @@ import (
 const noStaging = "SELECT count() FROM system.tables WHERE database = 'parts' AND name LIKE '%_seikan_%'"
 
 func TestAFailedReplaceKeepsTheOldData(t *testing.T) {
+	seeds.Variation(t)
 	s := newSite(t)
 	const rows = 3 * plugin.BatchRows
 	s.sql(fmt.Sprintf("CREATE TABLE t (id Int64 CODEC(ZSTD), name String, CONSTRAINT good CHECK id != %d) "+

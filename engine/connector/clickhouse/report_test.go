@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/contract"
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/connector/framework/warehouse"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/report/reporttest"
@@ -49,6 +50,7 @@ func (s site) open(t *testing.T, job plugin.Job, input *record.Schema, options s
 }
 
 func TestCountsAndDifferences(t *testing.T) {
+	seeds.Variation(t)
 	s := newSite(t)
 	s.counts(t)
 	s.sinkDifferences(t)

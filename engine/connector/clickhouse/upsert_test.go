@@ -9,6 +9,7 @@ import (
 
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/contract"
+	"seikan/appliance/testbed/seeds"
 )
 
 func TestAnUpsertErasesNoValuesUnasked(t *testing.T) {
@@ -44,6 +45,7 @@ func TestAnUpsertErasesNoValuesUnasked(t *testing.T) {
 
 // A part has the level 0 if the server has not merged it on insert.
 func TestALargeUpsertKeepsTheLastRowOfEachKey(t *testing.T) {
+	seeds.Variation(t)
 	s := newSite(t)
 	const rows, width = 1000, unmergedBytes / 900
 	var input strings.Builder
@@ -84,6 +86,7 @@ func TestAnUpsertOfThePreviousReleaseContinuesAndReports(t *testing.T) {
 }
 
 func TestARetryErasesNoValues(t *testing.T) {
+	seeds.Variation(t)
 	s := newSite(t)
 	s.sql("CREATE TABLE t (id Int64, name String, note String) ENGINE = ReplacingMergeTree ORDER BY id")
 	rows := contract.Numbered(1, 1) + `{"id":2,"name":null}`

@@ -25,20 +25,19 @@ const (
 
 func scenarios() map[string]func(*site) {
 	all := map[string]func(*site){
-		"host.jar is current":                         (*site).jarIsCurrent,
-		"the manual's example runs":                   (*site).example,
-		"all types arrive":                            (*site).allTypes,
-		"changes need a declaration":                  (*site).changes,
-		"a rejected update deletes nothing":           (*site).rejectedUpdate,
-		"a stream survives kills":                     (*site).kills,
-		"a stream of the previous release continues":  (*site).upgrade,
-		"a writer without a committer is flushed":     (*site).flushes,
-		"a recorded commit is not repeated":           (*site).recordedCommit,
-		"the operator decides a commit in doubt":      (*site).commitInDoubt,
-		"restored splits are read":                    (*site).restoredSplits,
-		"a logged error is a difference":              (*site).loggedError,
-		"SeaTunnel's LocalFile survives a kill":       (*site).realJar,
-		"a frozen node's JVMs end, and the job moves": (*site).cluster,
+		"host.jar is current":                        (*site).jarIsCurrent,
+		"the manual's example runs":                  (*site).example,
+		"all types arrive":                           (*site).allTypes,
+		"changes need a declaration":                 (*site).changes,
+		"a rejected update deletes nothing":          (*site).rejectedUpdate,
+		"a stream survives kills":                    (*site).kills,
+		"a stream of the previous release continues": (*site).upgrade,
+		"a writer without a committer is flushed":    (*site).flushes,
+		"a recorded commit is not repeated":          (*site).recordedCommit,
+		"the operator decides a commit in doubt":     (*site).commitInDoubt,
+		"restored splits are read":                   (*site).restoredSplits,
+		"a logged error is a difference":             (*site).loggedError,
+		"SeaTunnel's LocalFile survives a kill":      (*site).realJar,
 	}
 	for trap, message := range map[string]string{
 		"failure after the end": `wrong login \*+`,
@@ -52,6 +51,7 @@ func scenarios() map[string]func(*site) {
 		all[trap+" fails the job"] = func(s *site) { s.fails(trap, message) }
 	}
 	if seeds.ReleaseCheck() {
+		all["a frozen node's JVMs end, and the job moves"] = (*site).cluster
 		all["the recorded options are those of the jars"] = (*site).recordedOptions
 	}
 	return all

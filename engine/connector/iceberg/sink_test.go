@@ -43,6 +43,7 @@ func TestContract(t *testing.T) {
 
 // Java computes the partition and compares the bounds of each value itself, so it finds a row only if Seikan's are right.
 func TestTypesPartitionsAndBounds(t *testing.T) {
+	seeds.Variation(t)
 	const schema = `schema { fields { id = int, l = bigint, "s ü" = string, d = date, ts = timestamp, tz = timestamp_tz, tm = time, b = bytes, ok = boolean, f = double
 d9 = "decimal(9,2)", d18 = "decimal(18,2)", d30 = "decimal(30,2)", a = "array<int>", m = "map<string,array<int>>", r { x = int } } }`
 	const rows = `{"id":-11,"l":-5000000000,"s ü":"東京/a=b","d":"1969-12-31","ts":"1969-12-31T23:59:59.999999","tz":"1960-01-01T00:00:00Z","tm":"00:00:01","b":"/wA=","ok":false,"f":-0.5,"d9":-1.25,"d18":-1234567890.25,"d30":-3.5,"a":[1,null],"m":{"k":[2]},"r":{"x":1}}
@@ -240,6 +241,7 @@ func TestConcurrentJobsLoseNoCommit(t *testing.T) {
 }
 
 func TestValuesThatDoNotFitAreRejected(t *testing.T) {
+	seeds.Variation(t)
 	s := newSite(t)
 	s.python("t", `from pyiceberg.types import *
 from pyiceberg.schema import Schema

@@ -10,6 +10,7 @@ import (
 
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/contract"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 )
 
@@ -73,6 +74,7 @@ for task in t.scan().plan_files():
 }
 
 func TestTimeTravelAndIncrementalReads(t *testing.T) {
+	seeds.Variation(t)
 	s := newSite(t)
 	for id := range 5 { // the fourth is followed by a compaction
 		s.append("t", id, id, "")

@@ -14,6 +14,7 @@ const uuidRows = `{"id":"0b5e7c1a-52d4-4c7e-9f3b-6a1d2e3f4a5a","others":["ffffff
 {"id":"ffffffff-0000-0000-0000-000000000002","others":[]}`
 
 func TestUUIDsStayUUIDs(t *testing.T) {
+	seeds.Variation(t)
 	s := newSite(t)
 	s.python("origin", `
 from pyiceberg.schema import Schema

@@ -186,6 +186,7 @@ func (s *site) copyFollows() {
 }
 
 func TestATokenExpiresOnlyWhileItsJobIsStopped(t *testing.T) {
+	seeds.Variation(t)
 	all := start(t, "MONGODB_OPLOG_MB=5")
 	mirror, plain := all.site(t, "mirror"), all.site(t, "plain")
 	for _, s := range []*site{mirror, plain} {

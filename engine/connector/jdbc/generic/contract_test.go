@@ -166,9 +166,11 @@ func TestDrivers(t *testing.T) {
 	t.Run("cancel", postgres.cancel)
 	t.Run("triggers", postgres.triggers)
 	t.Run("repair", h2.repair)
-	t.Run("splits", derby.splits)
-	t.Run("existing tables", h2.existingTables)
 	t.Run("commands", h2.commands)
 	t.Run("installation", installation)
-	t.Run("imitations", func(t *testing.T) { imitations(t, java.Env["JDBC_HOME"]) })
+	if seeds.ReleaseCheck() {
+		t.Run("splits", derby.splits)
+		t.Run("existing tables", h2.existingTables)
+		t.Run("imitations", func(t *testing.T) { imitations(t, java.Env["JDBC_HOME"]) })
+	}
 }
