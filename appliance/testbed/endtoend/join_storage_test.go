@@ -8,10 +8,12 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/seeds"
 	"seikan/storage/local"
 )
 
 func TestAJoinedClusterMovesItsStorageWithTheBackups(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	shared := t.TempDir()
 	old, moved := filepath.Join(shared, "seikan"), filepath.Join(shared, "moved")

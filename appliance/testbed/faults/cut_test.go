@@ -10,6 +10,7 @@ import (
 
 // TestACutNetworkTouchesNoTaskElsewhere disconnects nodes without tasks of the job. (P3, P4)
 func TestACutNetworkTouchesNoTaskElsewhere(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	for name, cut := range map[string]func(*scene){
 		"leader": func(s *scene) {

@@ -82,6 +82,7 @@ func TestASlowDiskIsWaitedFor(t *testing.T) {
 // TestSlowDisksEverywhereElectAMaster gives every node a disk whose syncs take 200 ms, from the start or after
 // the nodes have measured a fast one. They must replace a master that dies, and finish a job. (P1, P2)
 func TestSlowDisksEverywhereElectAMaster(t *testing.T) {
+	seeds.Variation(t)
 	t.Parallel()
 	const sync = 200 * time.Millisecond
 	l := ledger(fileTarget())
