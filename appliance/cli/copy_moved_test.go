@@ -56,16 +56,16 @@ func TestP17ACopyContinuesInAMovedFolder(t *testing.T) {
 
 func TestP17ACopyRefusesLoadedFilesFromAFolderThatRemains(t *testing.T) {
 	b := newBench(t)
-	b.put("inbox/a.csv", "id,city\n1,Osaka\n")
+	b.put("inbox/a.csv", "id,city\n1,Osaka\n2,Nara\n3,Uji\n")
 	b.repeats(0, false, b.copyNew("inbox")...)
 	b.moveFolder("inbox", "done")
-	b.put("inbox/b.csv", "id,city\n2,Kobe\n")
+	b.put("inbox/b.csv", "id,city\n4,Kobe\n")
 	b.run(b.copyNew("done")...).check(t, 1, nil, []string{"move the files back"})
 	b.repeats(0, false, b.copyNew("inbox", "--strict")...)
-	b.wantSQLite(loadedIDs, "1,2")
+	b.wantSQLite(loadedIDs, "1,2,3,4")
 	b.run("copy", b.dir+"/done/", "sqlite:"+b.dir+"/shop.db/other", "--set", "discovery_mode=new", "--strict").check(t, 0, nil, nil)
-	b.repeats(0, false, b.copyNew("done", "--restart")...)
-	b.wantSQLite(loadedIDs, "1,1,2")
+	b.repeats(0, true, b.copyNew("done", "--restart")...)
+	b.wantSQLite(loadedIDs, "1,1,2,2,3,3,4")
 }
 
 func TestP17AJobMayBeRenamedWithItsFolder(t *testing.T) {

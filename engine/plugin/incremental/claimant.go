@@ -132,5 +132,5 @@ func Refusal(ctx context.Context, jobs *state.Jobs, interrupted state.Job, exact
 		remedy = advice.New("%s\nThat runs the job file as it was. If you have changed the file, name it after the ID", remedy)
 	}
 	return retry.Permanent(advice.Errorf("job %s ended %s, and a target that only appends may have a part of its rows. %s\nOr %s",
-		advice.Plain(id), advice.Plain(string(interrupted.Status)), remedy, advice.Text(startOver)))
+		advice.Plain(id), advice.Plain(string(interrupted.Status)), remedy, advice.Text(StartOver)))
 }

@@ -11,14 +11,14 @@ import (
 
 var forgetJob = advice.Do(advice.Forget, "run seikan jobs forget NAME (seikan job forget NAME on a cluster)")
 
-// startOver is the remedy that works for every job.
-var startOver = advice.Define("empty the targets of the job and %s, so that the next run copies everything", forgetJob)
+// StartOver is the remedy that works for every job.
+var StartOver = advice.Define("empty the targets of the job and %s, so that the next run copies everything", forgetJob)
 
 var useVariable = advice.Define("if the name of the target changes on purpose, write the changing part as a variable, such as ${day}, "+
-	"and run the job once with its last value; otherwise %s", advice.Text(startOver))
+	"and run the job once with its last value; otherwise %s", advice.Text(StartOver))
 
 var deleteInstead = advice.Define("if a consumer drops the target on purpose, let it delete the rows instead; otherwise %s",
-	advice.Text(startOver))
+	advice.Text(StartOver))
 
 const (
 	emptyTargets    = "empty the targets of the table; the next run then copies it again"
@@ -67,7 +67,7 @@ func (d decision) remedy() string {
 	if d.emptying {
 		return emptyTargets
 	}
-	return startOver
+	return StartOver
 }
 
 func (d decision) leftRows(r route) report.Difference {

@@ -77,7 +77,7 @@ const maxSources = 8
 
 var unsureRemedy = advice.Define("if it is the same, %s; if it is another one, %s",
 	advice.Set("same_source", "true").Worded("add --same-source, or set same_source = true in env").For(advice.Copy, "add --same-source"),
-	advice.Text(startOver))
+	advice.Text(StartOver))
 
 // withSource returns a track whose first source is the present one. If that is an earlier source at another address, the routes
 // get the present address, so that the table counts as unchanged.
@@ -187,7 +187,7 @@ func (d *decider) checkRenamed(table change.Table, used []bool) error {
 			facts := feed.Table{Appends: true, HasRows: d.Contents(table.Name, i) != Empty, Rival: feed.Rival{Source: feed.Same}}
 			if feed.Decide(feed.Facts{Table: facts}) == feed.RefuseUnknownFeed {
 				return retry.Permanent(advice.Errorf("table %s was called %s in earlier runs, so reading all of it would duplicate rows in %s; "+
-					"go back to that name, or %s", advice.Table(table.Name), advice.Table(other.Name), advice.Table(is.TargetName), advice.Text(startOver)))
+					"go back to that name, or %s", advice.Table(table.Name), advice.Table(other.Name), advice.Table(is.TargetName), advice.Text(StartOver)))
 			}
 		}
 	}
@@ -268,7 +268,7 @@ func (d *decider) checkRival(table change.Table, index int, was *route, target T
 	}
 	return retry.Permanent(advice.Errorf("job %s has appended the rows of the same source to %s from its own position, and this job "+
 		"would add them again; run that job instead, or %s",
-		advice.Plain(target.Alike[0].JobID), advice.Table(is.TargetName), advice.Text(startOver)))
+		advice.Plain(target.Alike[0].JobID), advice.Table(is.TargetName), advice.Text(StartOver)))
 }
 
 // routeID names a route as Evidence does.

@@ -124,7 +124,7 @@ func (l *List) checkFirstRun(ctx context.Context, version change.Version) error 
 	}
 	return retry.Permanent(advice.Errorf("run %s has delivered data, but the job's cursors or list of files are in neither the "+
 		"checkpoint storage nor the restored backup, and reading everything again would duplicate rows. Put %s back into %s, or %s",
-		advice.Plain(earlier), advice.Plain(l.folder), advice.Plain(l.Blobs.String()), advice.Text(startOver)))
+		advice.Plain(earlier), advice.Plain(l.folder), advice.Plain(l.Blobs.String()), advice.Text(StartOver)))
 }
 
 const (
@@ -158,7 +158,7 @@ func (l *List) Repeated(ctx context.Context, hasRead func(table string) bool) (o
 			default:
 				continue
 			}
-			out = append(out, d.difference(report.RowsRepeated, "", cause, startOver, route{Route: is}))
+			out = append(out, d.difference(report.RowsRepeated, "", cause, StartOver, route{Route: is}))
 		}
 	}
 	return out, nil

@@ -38,7 +38,7 @@ func (d *decider) decideTable(table change.Table, old track) (decision, error) {
 	if changesCursor(table, old) {
 		return decision{}, retry.Permanent(advice.Errorf("table %s has another cursor column than in earlier runs, and reading it again "+
 			"would duplicate rows in a target that only appends. Go back to the earlier column, or %s",
-			advice.Table(table.Name), advice.Text(startOver)))
+			advice.Table(table.Name), advice.Text(StartOver)))
 	}
 	out := keep(table, old, steps.MarkOutOfSync)
 	out.emptying = !old.Adopted && !slices.Contains(contents, Unknown)

@@ -28,7 +28,7 @@ func (d *decider) checkReloaded(table change.Table, index int, was *route, targe
 	switch feed.Decide(feed.Facts{Table: facts}) {
 	case feed.RefuseReloaded:
 		return retry.Permanent(advice.Errorf("job %s has reloaded %s from the same source, or has begun to, so this job could add rows again; %s",
-			advice.Plain(reloader), advice.Table(is.TargetName), advice.Text(startOver)))
+			advice.Plain(reloader), advice.Table(is.TargetName), advice.Text(StartOver)))
 	case feed.Refill:
 		was.Behind = true
 	}

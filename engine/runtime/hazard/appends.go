@@ -9,6 +9,7 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/incremental"
 	"seikan/engine/plugin/savemode"
 )
 
@@ -26,11 +27,9 @@ func ReportAppends(ctx context.Context, p *plan.Pipeline, sink *plan.SinkNode, t
 			Remedy: "in that case, remove the repeated rows from the target",
 			Strict: report.PassesStrict,
 		})
-	}
-	if !readsAgain(p) || (t.OnAppend == nil && reruns == nil) {
 		return
 	}
-	if t.OnAppend != nil && t.CountedSink != nil && !replaces(ctx, t) { // the sink has a key that it does not use, which says more
+	if readsAgain(p) && t.OnAppend != nil && t.CountedSink != nil && !replaces(ctx, t) { // the sink has a key that it does not use, which says more
 		if found, err := countedAppending(ctx, t, task); err == nil && found.HasRows {
 			t.OnAppend(ctx, task)
 			return
@@ -128,6 +127,12 @@ func readsAgain(p *plan.Pipeline) bool {
 	return !traits.OnlyNew && !traits.Consumes && !traits.Unbounded
 }
 
+// mayReadAll reports whether a pipeline is a batch that reads its whole source, at least if the job has no position yet.
+func mayReadAll(env plan.Env, p *plan.Pipeline) bool {
+	traits := p.Source.Source.Traits()
+	return !env.Streaming && !traits.Consumes && !traits.Unbounded
+}
+
 func replaces(ctx context.Context, t plan.SinkTable) bool {
 	return t.DataReplacer != nil && len(t.DataReplacer.Replaces(ctx)) > 0
 }
@@ -205,12 +210,22 @@ func (r *rerun) difference(at place, found plugin.Appending, isCertain bool) rep
 	if asksToAppend && mayBeNew {
 		d.Origin = report.Chosen
 	}
+	return d.Advise("%s", r.remedy(at, found, mayBeNew && !asksToAppend)).Counted("job %s of %s", shown(r.Job), shownTime(r.Finished))
+}
+
+// remedy is for a difference. mayDeclareNew indicates that the rows may be new, and that the job does not say so yet.
+func (r *rerun) remedy(at place, found plugin.Appending, mayDeclareNew bool) *advice.Message {
+	if at.pipeline.Source.Source.Traits().OnlyNew {
+		return advice.Text(incremental.StartOver)
+	}
+	t := at.table()
+	hasSaveMode := at.node().Factory.Spec.Find(saveModeKey) != nil
 	remedy := advice.New("to get each row once, write each run to a new target")
 	add := func(other *advice.Message) { remedy = advice.New("%s; %s", remedy, other) }
 	if r.SameNames && !r.OtherQuery && at.pipeline.Source.Factory.Spec.Find("discovery_mode") != nil {
 		remedy = advice.New("to read only new files from now on, start with a new target and %s", advice.Set("discovery_mode", "new"))
 	}
-	if mayBeNew && hasSaveMode && !asksToAppend {
+	if mayDeclareNew && hasSaveMode {
 		add(advice.New("if each run reads only new rows, %s", advice.Set(saveModeKey, savemode.AppendData).InSink()))
 	}
 	if t.DataReplacer != nil && hasSaveMode && !found.Unreplaceable {
@@ -219,5 +234,5 @@ func (r *rerun) difference(at place, found plugin.Appending, isCertain bool) rep
 		}
 		add(advice.New("to replace all rows, %s", advice.Do(advice.Replace, "set data_save_mode = DROP_DATA in the sink")))
 	}
-	return d.Advise("%s", remedy).Counted("job %s of %s", shown(r.Job), shownTime(r.Finished))
+	return remedy
 }

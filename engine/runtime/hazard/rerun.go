@@ -54,14 +54,21 @@ type Reruns struct {
 	restarted       map[sinkTable]bool // see restartedCursors
 }
 
-// Reruns returns nil unless a pipeline appends rows that another run may append too. It notes the files of the pipeline for the
-// next run. A job does not fail for its report, so an error is only logged.
+// Reruns returns nil unless a pipeline appends rows that another run may append too. An incremental job without a position counts as
+// a full copy. It notes the files of the pipeline for the next run. A job does not fail for its report, so an error is only logged.
 func (g *Guard) Reruns(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, log *slog.Logger) *Reruns {
 	if restarted := g.restartedCursors(pipeline); len(restarted) > 0 {
 		return &Reruns{guard: g, restarted: restarted}
 	}
-	if p.Env.Streaming || p.HandedOver || !readsAgain(pipeline) || pipeline.Source.Source.Traits().Continues {
+	if !mayReadAll(p.Env, pipeline) || p.HandedOver || pipeline.Source.Source.Traits().Continues {
 		return nil
+	}
+	if pipeline.Source.Source.Traits().OnlyNew {
+		heir, err := g.heir(ctx)
+		if hasPosition := heir == nil; hasPosition || err != nil {
+			logUnknown(ctx, log, err)
+			return nil
+		}
 	}
 	mayAppend := slices.ContainsFunc(pipeline.Sinks, func(s *plan.SinkNode) bool { return appendsAny(ctx, s) })
 	if !mayAppend && !g.Intent.Copy { // the next run of a copy may append

@@ -24,7 +24,7 @@ type watched struct {
 // loadWatched returns the tables of a pipeline that the save modes have chosen. A job does not fail for its report, so an error is
 // only logged.
 func loadWatched(ctx context.Context, jobs *state.Jobs, env plan.Env, p *plan.Pipeline, task plugin.Task) (tables []*watched) {
-	if jobs == nil || env.Streaming || !readsAgain(p) {
+	if jobs == nil || !mayReadAll(env, p) {
 		return nil
 	}
 	for _, at := range watchablePlaces(p) {
