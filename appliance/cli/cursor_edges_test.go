@@ -70,12 +70,18 @@ sink { Jdbc { url = "jdbc:sqlite:out.db", table = t, generate_sink_sql = true, p
 }
 
 func TestAnOlderPeriodOfAHistoryTableSaysThatItMayReplaceNewerRows(t *testing.T) {
+	for _, key := range seeds.Plus([]string{"id + 0 AS id"}, "id") {
+		t.Run(key, func(t *testing.T) { backfillHistory(t, key) })
+	}
+}
+
+func backfillHistory(t *testing.T, key string) {
 	day := func(n int) string { return time.Now().UTC().AddDate(0, 0, n-4).Format(time.DateOnly) }
 	h := newHunt(t)
 	node := h.startNode()
 	h.execute("in.db", fmt.Sprintf("CREATE TABLE history (id INT, total INT, day TEXT); INSERT INTO history VALUES (1, 1, '%s'), (1, 2, '%s')", day(1), day(2)))
 	h.file("j.conf", `env { job.name = j }
-source { Jdbc { url = "jdbc:sqlite:in.db", query = "SELECT id, total FROM history WHERE day = '${run_date}'" } }
+source { Jdbc { url = "jdbc:sqlite:in.db", query = "SELECT `+key+`, total FROM history WHERE day = '${run_date}'" } }
 sink { Jdbc { url = "jdbc:sqlite:out.db", table = t, generate_sink_sql = true, primary_keys = [id] } }`)
 	h.output(0, "job", "save", "j.conf", "--schedule", "@daily")
 	h.output(0, "job", "pause", "j")

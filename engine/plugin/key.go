@@ -36,11 +36,11 @@ type KeyedSource interface {
 	UniqueKey(table string) []string
 }
 
-// HistorySource is a Source whose rows may be several versions of the same thing, as those of a topic or a history table are.
+// HistorySource is a Source that can tell whether its rows are several versions of the same thing, as those of a history table are.
 type HistorySource interface {
-	// HasVersions reports whether a run can read rows of a table that others, with the same values in some columns, have
+	// MayHaveVersions is false if a run reads no rows of a table that others, with the same values in some columns, have
 	// superseded. columns is nil if they are not known. It may read all data behind the table, also beyond its filter.
-	HasVersions(ctx context.Context, table string, columns []string) (bool, error)
+	MayHaveVersions(ctx context.Context, table string, columns []string) (bool, error)
 }
 
 // ColumnCopier is a Transform that knows which of its columns are unchanged input columns. A key follows them through a

@@ -127,8 +127,8 @@ func (s *source) Traits() plugin.SourceTraits {
 
 var _ plugin.HistorySource = (*source)(nil)
 
-// HasVersions implements plugin.HistorySource. A run that begins at a position and reads to the end gets the newest messages.
-func (s *source) HasVersions(_ context.Context, name string, _ []string) (bool, error) {
+// MayHaveVersions implements plugin.HistorySource. A run that begins at a position and reads to the end gets the newest messages.
+func (s *source) MayHaveVersions(_ context.Context, name string, _ []string) (bool, error) {
 	return slices.ContainsFunc(s.tables, func(t *table) bool {
 		return t.schema.Table() == name && (t.start.until != 0 || t.start.mode == earliest)
 	}), nil

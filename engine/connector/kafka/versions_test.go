@@ -19,7 +19,7 @@ func TestOnlyAChosenPartOfATopicHasOlderVersions(t *testing.T) {
 		{start{mode: groupOffsets}, false},
 	} {
 		s := &source{tables: []*table{{schema: schema, start: c.start}}}
-		if got, err := s.HasVersions(t.Context(), "t", nil); got != c.want || err != nil {
+		if got, err := s.MayHaveVersions(t.Context(), "t", nil); got != c.want || err != nil {
 			t.Errorf("%+v: got %v, %v", c.start, got, err)
 		}
 	}

@@ -14,8 +14,8 @@ import (
 	"seikan/engine/record"
 )
 
-// Files, messages and the rows of a history table keep the values of their time, unlike other rows of a database. So a run that upserts
-// them after a later period may put old values in place of new ones.
+// Files, messages and the rows of a history table keep the values of their time. So a run that upserts them after a later period may put
+// old values in place of new ones. That is assumed of every source that cannot prove the opposite.
 
 // olderPeriod describes a run that follows one of a later period.
 type olderPeriod struct {
@@ -56,7 +56,7 @@ func (r *Revision) beginOlderPeriod(ctx context.Context) error {
 	}
 	r.older = olderPeriod{later: later, before: map[plan.Target]int64{}}
 	for _, shared := range targets {
-		if r.readsFiles() || r.hasVersions(ctx, shared) {
+		if r.mayHaveVersions(ctx, shared) {
 			r.older.before[shared.at] = r.countRows(ctx, shared.at)
 		}
 	}
@@ -70,16 +70,15 @@ type sharedTarget struct {
 	key    []string // change.Route.KeyColumns
 }
 
-func (r *Revision) readsFiles() bool {
-	return r.cfg.Pipeline.Source.Factory.Spec.Find("discovery_mode") != nil
-}
-
-// versionsWithin limits the scan of hasVersions.
+// versionsWithin limits the scan of mayHaveVersions.
 const versionsWithin = 30 * time.Second
 
-// hasVersions reports whether the source has older rows with the key of a target, or is too large to tell.
-func (r *Revision) hasVersions(ctx context.Context, shared sharedTarget) bool {
+// mayHaveVersions reports whether the source has older rows with the key of a target, or cannot tell.
+func (r *Revision) mayHaveVersions(ctx context.Context, shared sharedTarget) bool {
 	p := r.cfg.Pipeline
+	if p.Source.HistorySource == nil {
+		return true
+	}
 	var columns []string
 	if derivation := p.Sinks[shared.at.Sink].Tables[shared.at.Table].Derivation; derivation != nil {
 		for _, column := range shared.key {
@@ -91,17 +90,17 @@ func (r *Revision) hasVersions(ctx context.Context, shared sharedTarget) bool {
 	}
 	limited, cancel := context.WithTimeout(ctx, versionsWithin)
 	defer cancel()
-	has, err := p.Source.HistorySource.HasVersions(limited, shared.source, columns)
+	has, err := p.Source.HistorySource.MayHaveVersions(limited, shared.source, columns)
 	if err != nil {
 		r.cfg.Task.Log.Debug("the source does not tell whether it has older versions of its rows", "error", err)
 	}
-	return has || limited.Err() != nil
+	return has || err != nil
 }
 
 // targetsSharedByPeriods returns the targets in which the rows of different periods may replace each other.
 func (r *Revision) targetsSharedByPeriods(ctx context.Context) (targets []sharedTarget) {
 	p := r.cfg.Pipeline
-	if p.Source == nil || (!r.readsFiles() && p.Source.HistorySource == nil) || !r.cfg.Plan.RowsVary() {
+	if p.Source == nil || !r.cfg.Plan.RowsVary() {
 		return nil
 	}
 	for _, t := range r.after.Tables {

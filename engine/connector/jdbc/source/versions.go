@@ -13,12 +13,13 @@ import (
 
 var _ plugin.HistorySource = (*Source)(nil)
 
-// HasVersions implements plugin.HistorySource. It asks the one table that has the columns, unless they include a key of it.
-func (s *Source) HasVersions(ctx context.Context, name string, columns []string) (has bool, _ error) {
+// MayHaveVersions implements plugin.HistorySource. It asks the one table that has the columns, unless they include a key of it.
+func (s *Source) MayHaveVersions(ctx context.Context, name string, columns []string) (bool, error) {
 	t, err := s.find(name)
 	if err != nil || t.command != "" || len(columns) == 0 {
-		return false, err
+		return true, err
 	}
+	isUnique := false
 	err = s.WithConnection(ctx, func(conn *sql.Conn) error {
 		d := s.dialect
 		path, stored, err := t.storedColumns(ctx, conn, d, columns)
@@ -33,6 +34,7 @@ func (s *Source) HasVersions(ctx context.Context, name string, columns []string)
 			return !slices.ContainsFunc(key, func(column string) bool { return !slices.Contains(stored, column) })
 		}
 		if slices.ContainsFunc(dialect.KeysOf(info.Schema), isIncluded) {
+			isUnique = true
 			return nil
 		}
 		var quoted []string
@@ -41,9 +43,10 @@ func (s *Source) HasVersions(ctx context.Context, name string, columns []string)
 		}
 		query := "SELECT 1 FROM " + d.Table(path) + " WHERE " + strings.Join(quoted, " IS NOT NULL AND ") + " IS NOT NULL" +
 			" GROUP BY " + strings.Join(quoted, ", ") + " HAVING COUNT(*) > 1"
-		return dialect.Scan(ctx, conn, d, d.First(query, 1), func([]any) { has = true })
+		isUnique = true
+		return dialect.Scan(ctx, conn, d, d.First(query, 1), func([]any) { isUnique = false })
 	})
-	return has, err
+	return !isUnique, err
 }
 
 // storedColumns returns the table that has some columns, and their names there. These are nil unless one table has them all.

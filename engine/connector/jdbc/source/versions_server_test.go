@@ -20,11 +20,11 @@ func TestOnlyAHistoryTableHasVersions(t *testing.T) {
 			{`table_path = t, where_condition = "where n = 1"`, "item", true},
 			{`query = "SELECT item AS id FROM t WHERE n < 3"`, "id", true},
 			{`query = "SELECT n AS id FROM t WHERE n < 3"`, "id", false},
-			{`query = "SELECT item + n AS id FROM t"`, "id", false},
+			{`query = "SELECT item + n AS id FROM t"`, "id", true},
 			{`table_path = t`, "code", false},
 		} {
 			s := mustSource(t, db, c.options).(*Source)
-			if got, err := s.HasVersions(t.Context(), s.tables[0].schema.Table(), []string{c.column}); got != c.want || err != nil {
+			if got, err := s.MayHaveVersions(t.Context(), s.tables[0].schema.Table(), []string{c.column}); got != c.want || err != nil {
 				t.Errorf("%s: got %v, %v", c.options, got, err)
 			}
 		}
