@@ -1,6 +1,10 @@
 package cli_test
 
-import "testing"
+import (
+	"os"
+	"path/filepath"
+	"testing"
+)
 
 func TestP17AFirstIncrementalRunReportsTheRowsOfAFullCopy(t *testing.T) {
 	b := newBench(t)
@@ -19,9 +23,10 @@ func TestP17AFirstIncrementalRunReportsTheRowsOfAFullCopy(t *testing.T) {
 
 func TestP17AJobWithoutAPositionReportsRowsThatItsFilesHave(t *testing.T) {
 	d := newSecondDay(t, "")
+	name := "j"
 	run := func(options string, repeats bool) {
 		t.Helper()
-		d.file("j.conf", `env { job.name = j }
+		d.file("j.conf", `env { job.name = `+name+` }
 source { Jdbc { url = "jdbc:sqlite:in.db", table_path = a`+options+` } }
 sink { LocalFile { path = out, file_format_type = json } }`)
 		if repeats {
@@ -37,4 +42,37 @@ sink { LocalFile { path = out, file_format_type = json } }`)
 	run(cursor, false)
 	d.output(0, "jobs", "forget", "j")
 	run(cursor, true)
+	name = "renamed"
+	run(cursor, true)
+	if err := os.RemoveAll(filepath.Join(d.dir, "out")); err != nil {
+		t.Fatal(err)
+	}
+	name = "emptied"
+	run(cursor, false)
+}
+
+func TestP17AnIncrementalJobFileReportsTheRowsOfAnotherFullCopy(t *testing.T) {
+	d := newSecondDay(t, "")
+	write := func(name, table, options string) {
+		d.file("j.conf", `env { job.name = `+name+` }
+source { Jdbc { url = "jdbc:sqlite:in.db", table_path = `+table+options+` } }, sink { `+d.sink+" }")
+	}
+	const cursor = ", incremental_column = changed"
+	write("full", "a", "")
+	d.output(0, "run", "j.conf")
+	write("nightly", "a", cursor)
+	d.says(0, "rows_repeated", "run", "j.conf")
+	d.execute("in.db", "CREATE TABLE b AS SELECT id + 1000 AS id, total, changed FROM a")
+	write("shard", "b", cursor)
+	d.says(0, "no known differences", "run", "j.conf")
+
+	toFolder := []string{"copy", "sqlite:in.db/a", "out/"}
+	d.output(0, toFolder...)
+	d.file("printed.conf", d.output(0, append(toFolder, "--incremental", "changed", "--print")...))
+	d.says(0, "rows_repeated", "run", "printed.conf")
+
+	toTable := []string{"copy", "sqlite:in.db/b", "sqlite:out.db/b"}
+	d.output(0, toTable...)
+	d.says(1, "rows_repeated", append(toTable, "--incremental", "changed", "--strict")...)
+	d.expect("out.db", "SELECT count(*) FROM b", "300")
 }

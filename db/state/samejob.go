@@ -6,6 +6,8 @@ import (
 	"iter"
 	"math"
 	"time"
+
+	"seikan/engine/foundation/notekey"
 )
 
 // CommandKind is the kind of the event that says, in Message, with which command a job without a cluster was started.
@@ -83,6 +85,12 @@ func RunsContaining(parts []string) RunFilter {
 	return RunFilter{hasAll, []any{detailOf(parts)}}
 }
 
+// RunsWithNote selects the runs that have a note with some text in it.
+func RunsWithNote(key notekey.Key, part string) RunFilter {
+	const hasIt = "EXISTS (SELECT 1 FROM save_mode WHERE job_id = job.id AND sink = ? AND instr(table_name, ?) > 0)"
+	return RunFilter{hasIt, []any{key.String(), part}}
+}
+
 // LastRun returns the first result of EachRun, and false if there is none.
 func (j *Jobs) LastRun(ctx context.Context, name, file string, filters ...RunFilter) (_ Job, found bool, _ error) {
 	for run, err := range j.EachRun(ctx, name, file, filters...) {
@@ -97,8 +105,17 @@ const runsPerPage = 100
 // EachRun yields all runs of a job that pass the filters, without their texts, the last one to start first. name and file are the
 // results of Identity; if both are empty, there are no runs. An error is the last result.
 func (j *Jobs) EachRun(ctx context.Context, name, file string, filters ...RunFilter) iter.Seq2[Job, error] {
+	if name+file == "" {
+		return func(func(Job, error) bool) {}
+	}
 	where, arg := sameJobCondition(name, file)
-	args := []any{arg}
+	return j.EachRunOfAnyJob(ctx, append([]RunFilter{{where, []any{arg}}}, filters...)...)
+}
+
+// EachRunOfAnyJob is EachRun for all jobs.
+func (j *Jobs) EachRunOfAnyJob(ctx context.Context, filters ...RunFilter) iter.Seq2[Job, error] {
+	where := "TRUE"
+	var args []any
 	for _, f := range filters {
 		where += " AND (" + f.where + ")"
 		args = append(args, f.args...)
@@ -106,10 +123,10 @@ func (j *Jobs) EachRun(ctx context.Context, name, file string, filters ...RunFil
 	query := "SELECT " + jobColumns + " FROM job WHERE " + where + " AND (submit_ms, id) < (?, ?) ORDER BY submit_ms DESC, id DESC LIMIT ?"
 	return func(yield func(Job, error) bool) {
 		beforeMS, beforeID := int64(math.MaxInt64), ""
-		for limit := 1; name+file != ""; limit = runsPerPage { // most callers need only the first run
+		for limit := 1; ; limit = runsPerPage { // most callers need only the first run
 			page, err := list(ctx, j, scanJob, query, append(args, beforeMS, beforeID, int64(limit))...)
 			if err != nil {
-				yield(Job{}, fmt.Errorf("list the runs of %s: %w", name+file, err))
+				yield(Job{}, fmt.Errorf("list earlier runs: %w", err))
 				return
 			}
 			for _, run := range page {

@@ -8,6 +8,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/notekey"
+	"seikan/engine/jobfile/change"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/runtime/checkpoint"
@@ -61,9 +62,23 @@ func (p place) identify(sinks uint64) uint64 {
 	return hash.Sum64() ^ sinks
 }
 
+// dataset returns appended.Dataset.
+func (p place) dataset(ctx context.Context) string {
+	writer := p.table().DataWriter
+	if writer == nil {
+		return ""
+	}
+	within := writer.Writes(ctx).Within
+	if len(within) == 0 {
+		return ""
+	}
+	return change.Digest(within[len(within)-1])
+}
+
 // appended says what a run adds to a target. It is a stored format.
 type appended struct {
-	Target uint64 `json:"target"` // the same for runs with the same target
+	Target  uint64 `json:"target"`            // the same for runs with the same target and the same sinks
+	Dataset string `json:"dataset,omitempty"` // a digest of the target that is the same in all jobs, or ""
 
 	// Before and After are the sizes of the target, or unknownSize. After is valid if there is a Sketch.
 	Before  int64 `json:"before"`
@@ -73,6 +88,11 @@ type appended struct {
 
 	Earlier []rerun            `json:"earlier,omitempty"` // the runs to compare with, until the end of this one
 	Sketch  *checkpoint.Sketch `json:"sketch,omitempty"`  // from then on
+}
+
+// sharesTarget reports whether two runs have appended to the same target.
+func (a *appended) sharesTarget(other *appended) bool {
+	return a.Target == other.Target || (a.Dataset != "" && a.Dataset == other.Dataset)
 }
 
 // load returns nil if a run has not watched the table.
@@ -145,7 +165,7 @@ func (h *Reruns) lookBack(ctx context.Context, at place, found plugin.Appending,
 		if err != nil {
 			return err
 		}
-		if before != nil && (before.Target != own.Target || before.Sketch == nil) {
+		if before != nil && (!own.sharesTarget(before) || before.Sketch == nil) {
 			before = nil
 		}
 		if before == nil && !run.SameSource {

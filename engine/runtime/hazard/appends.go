@@ -97,6 +97,7 @@ func (h *Reruns) report(ctx context.Context, at place, task plugin.Task) error {
 	own := appended{InFiles: found.CountsFiles}
 	if watches {
 		own.Target = at.identify(h.sinks)
+		own.Dataset = at.dataset(ctx)
 	}
 	if isEmpty := isReplaced || (err == nil && !found.HasRows); !isEmpty {
 		if !watches {

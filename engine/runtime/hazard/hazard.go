@@ -5,9 +5,9 @@
 // state, and load.go finds the rows that an unfinished load has left. Where another feed has a part, feed.Decide decides: feeds.go
 // gathers its facts, decide_feeds.go explains the outcome, and record.go carries it out. standing.go finds the warnings
 // that still apply at a cutover. After the save modes, appends.go reports the rows that a run adds a second time, for which
-// rerun.go and copies.go find the earlier runs. Unless the files prove a repetition, appended.go notes what to compare, watch.go
-// samples the rows that the writers get, and sketch.go compares the samples. masks.go protects the columns that other runs
-// have masked.
+// rerun.go, copies.go and firstrun.go find the earlier runs. Unless the files prove a repetition, appended.go notes what to
+// compare, watch.go samples the rows that the writers get, and sketch.go compares the samples. masks.go protects the columns that
+// other runs have masked.
 //
 // A front end may show hazards and ask for consent. It must never decide whether something is a hazard.
 package hazard

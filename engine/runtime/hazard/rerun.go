@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"hash/fnv"
+	"iter"
 	"log/slog"
 	"slices"
 	"strings"
@@ -108,16 +109,39 @@ func (h *Reruns) find(ctx context.Context, pipeline *plan.Pipeline, task plugin.
 	if err != nil || len(file.Source) == 0 {
 		return err
 	}
+	isFirstRun := pipeline.Source.Source.Traits().OnlyNew
+	copiesOneTable := g.Intent.Copy && len(g.Plan.Pipelines) == 1 && len(pipeline.Sinks[0].Tables) == 1
+	if copiesOneTable {
+		err = h.findForCopy(ctx, task, run, file, pipeline)
+	} else {
+		err = h.findForJob(ctx, run, file, pipeline)
+	}
+	if err == nil && isFirstRun && h.watches {
+		err = h.addOtherWriters(ctx, pipeline)
+	}
+	if mayPredateEmptying := isFirstRun || !copiesOneTable; err == nil && mayPredateEmptying && len(h.runs) > 0 {
+		h.emptied, err = g.emptiedSince(ctx, task, h.runs[len(h.runs)-1].submitted)
+	}
+	return err
+}
+
+// findForCopy is find for a copy of one table.
+func (h *Reruns) findForCopy(ctx context.Context, task plugin.Task, run state.Job, file *job.File, pipeline *plan.Pipeline) (err error) {
+	g := h.guard
+	h.watches = !g.Intent.OneFile
 	now := inputsOf(pipeline.Source.VersionedSource)
-	if g.Intent.Copy && len(g.Plan.Pipelines) == 1 && len(pipeline.Sinks[0].Tables) == 1 {
-		h.watches = !g.Intent.OneFile
-		now.StartsTarget = startsTarget(ctx, pipeline.Sinks[0])
-		if err := g.storeInputs(ctx, pipeline.ID, now); err != nil || now.StartsTarget {
-			return err
-		}
-		h.runs, err = g.rerunsOfCopy(ctx, task, run.Name, plan.WithDefaults(file), pipeline.ID, now)
+	now.StartsTarget = startsTarget(ctx, pipeline.Sinks[0])
+	if err := g.storeInputs(ctx, pipeline.ID, now); err != nil || now.StartsTarget {
 		return err
 	}
+	h.runs, err = g.rerunsOfCopy(ctx, task, run.Name, plan.WithDefaults(file), pipeline.ID, now)
+	return err
+}
+
+// findForJob is find for all other jobs.
+func (h *Reruns) findForJob(ctx context.Context, run state.Job, file *job.File, pipeline *plan.Pipeline) error {
+	g := h.guard
+	now := inputsOf(pipeline.Source.VersionedSource)
 	if err := g.storeInputs(ctx, pipeline.ID, now); err != nil {
 		return err
 	}
@@ -127,6 +151,15 @@ func (h *Reruns) find(ctx context.Context, pipeline *plan.Pipeline, task plugin.
 	}
 	if h.watches = !g.Intent.Copy && !hasPeriod(parameters) && g.Plan.Has(release.Origins); h.watches {
 		h.sinks = hashOfPlugins(file.Sink)
+	}
+	if pipeline.Source.Source.Traits().OnlyNew && !g.Intent.Copy {
+		return h.addFormerJobs(ctx, run, file, pipeline.ID, now)
+	}
+	name, path, err := g.Jobs.Identity(ctx, run)
+	if err != nil {
+		return err
+	}
+	if h.watches {
 		runs, err := g.lastRuns(ctx, name, path)
 		if err != nil {
 			return err
@@ -136,18 +169,20 @@ func (h *Reruns) find(ctx context.Context, pipeline *plan.Pipeline, task plugin.
 		}
 	}
 	earlier, err := g.earlierRun(ctx, run, file, name, path)
-	if err == nil && earlier != nil {
-		err = h.addSameSource(ctx, earlier, parameters, pipeline.ID, now)
+	if err != nil || earlier == nil {
+		return err
 	}
-	if err == nil && len(h.runs) > 0 {
-		h.emptied, err = g.emptiedSince(ctx, task, h.runs[len(h.runs)-1].submitted)
-	}
-	return err
+	return h.addSameSource(ctx, earlier, parameters, pipeline.ID, now)
 }
 
 // lastRuns returns the finished runs of a job that have written rows, the newest first.
-func (g *Guard) lastRuns(ctx context.Context, name, path string) (runs []state.Job, _ error) {
-	for run, err := range g.Jobs.EachRun(ctx, name, path, state.FinishedRuns, state.WritingRuns) {
+func (g *Guard) lastRuns(ctx context.Context, name, path string) ([]state.Job, error) {
+	return firstCompared(g.Jobs.EachRun(ctx, name, path, state.FinishedRuns, state.WritingRuns))
+}
+
+// firstCompared returns the first comparedRuns of some runs.
+func firstCompared(all iter.Seq2[state.Job, error]) (runs []state.Job, _ error) {
+	for run, err := range all {
 		if err != nil {
 			return nil, err
 		}

@@ -49,7 +49,7 @@ func loadWatchedAt(ctx context.Context, jobs *state.Jobs, jobID string, at place
 		if err != nil {
 			return nil, err
 		}
-		if before != nil && before.Target == own.Target {
+		if before != nil && own.sharesTarget(before) {
 			w.sketches[i] = before.Sketch
 		}
 	}
