@@ -210,7 +210,7 @@ func (c *client) bulk(ctx context.Context, changes []bulk.Change) error {
 func (c *client) bulkWith(ctx context.Context, changes []bulk.Change, each func(change int, last actionResult)) error {
 	path := "/_bulk?filter_path=items.*.status,items.*.error"
 	if each != nil {
-		path += ",items.*._index"
+		path += ",items.*._index,items.*.result"
 	}
 	var body bytes.Buffer
 	for i := range changes {
@@ -249,8 +249,12 @@ type bulkItem map[string]actionResult
 type actionResult struct {
 	Index  string `json:"_index"`
 	Status int
+	Result string
 	Error  json.RawMessage
 }
+
+// updated is the actionResult.Result of an action that has changed an existing document.
+const updated = "updated"
 
 func (item bulkItem) result() (only actionResult) {
 	for _, only = range item {

@@ -115,6 +115,7 @@ func TestElasticsearch(t *testing.T) {
 				t.Run("chosen types", s.chosenTypes)
 				t.Run("existing indexes", s.existingIndexes)
 				t.Run("unlike indexes", s.unlikeIndexes)
+				t.Run("appends during a rollover", s.appendsDuringRollover)
 				t.Run("key encoding", s.keyEncoding)
 				t.Run("JSON values", s.jsonValues)
 				t.Run("binary key", s.binaryKey)
@@ -162,7 +163,7 @@ func (s server) foreignDocuments(t *testing.T) {
 	sh.Must(cmp.Or(sh.Reads("", `Jdbc { url = "jdbc:sqlite:a.db", table_path = t }`, `{"_id":"a"} {"_id":"b"}`), sh.Run("copy", from+"/shop,copied", from+"/both", "--set", "source=[_id]")))
 	sh.Says("_id is unique only within")
 	sh.Fails("index shop", sh.Run("copy", from+"/shop", from+"/shop", "--replace"))
-	sh.Must(sh.Reads("", s.block(`index_list = [{ index = "sho*", source = [_id, "who.name", tags], array_column { tags = "array<string>" }, scroll_size = 1, scroll_time = 1m }]`),
+	sh.Must(sh.Reads("", s.block(`index_list = [{ index = "shop*", source = [_id, "who.name", tags], array_column { tags = "array<string>" }, scroll_size = 1, scroll_time = 1m }]`),
 		`{"_id":"a","who.name":"Jörg","tags":["x","y"]} {"_id":"b","who.name":"Ann","tags":["z"]}`))
 	sh.Fails("items.n holds an array", sh.Reads("", s.block("index = shop"), ""))
 	sh.Must(s.put("/shop/_doc/c", `{"unmapped":1}`))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -203,5 +204,8 @@ func writeIndex(name string, indexes []definition) definition {
 func (d definition) mapping() (m mapping) {
 	_ = json.Unmarshal(d.Mappings, &m) // it skips the parameters that a plugin of the server gives other types
 	m.index = d.name
+	if m.Source.Excludes != nil || m.Source.Includes != nil {
+		m.unstored = slices.Collect(maps.Keys(d.storage().erasable(&record.Schema{})))
+	}
 	return m
 }

@@ -3,6 +3,7 @@ package elasticsearch
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -55,6 +57,40 @@ func (t *target) keptForms(table *record.Schema, m mapping) *record.Schema {
 		return table
 	}
 	return table.WithColumns(columns)
+}
+
+// reportUnlikeIDs reports an alias whose indexes keep a time of the ID in different forms.
+func (s *sink) reportUnlikeIDs(ctx context.Context, task plugin.Task, name string, table *record.Schema) error {
+	times := slices.DeleteFunc(slices.Clone(table.Columns), func(c record.Column) bool {
+		return !c.Type.Kind.Temporal() || !slices.Contains(s.keys, c.Name)
+	})
+	if len(times) == 0 || !isIndexName(name) {
+		return nil
+	}
+	var indexes []definition
+	err := s.policy(task).Do(ctx, func() (err error) {
+		indexes, err = s.target.definitionsAt(ctx, indexPath(name)+"/_mapping")
+		return err
+	})
+	if err != nil && !retry.IsPermanent(err) { // as in readMapping
+		return fmt.Errorf("read the mapping: %w", err)
+	}
+	for _, c := range times {
+		if hasSeveralForms(c, indexes) {
+			task.Report(report.Difference{Code: report.ChangesMissed, Table: table.Table(), Column: c.Name, Remedy: writeToOneIndex,
+				Cause: "the indexes of the alias have a time in their IDs in different forms, so changes miss the documents of older ones"})
+		}
+	}
+	return nil
+}
+
+// hasSeveralForms reports whether some indexes disagree about the form of a column of the IDs.
+func hasSeveralForms(c record.Column, indexes []definition) bool {
+	kinds := map[record.Kind]bool{}
+	for _, d := range indexes {
+		kinds[d.mapping().keptForm(c, true).Type.Kind] = true
+	}
+	return len(kinds) > 1
 }
 
 // converted returns a batch of l.input with the columns of l.table. The result needs no release, and is valid as long as b.

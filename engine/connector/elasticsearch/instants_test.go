@@ -38,6 +38,18 @@ func TestAnIndexKeepsInstantsOrLocalTimes(t *testing.T) {
 	}
 }
 
+func TestIndexesWithDifferentFormsOfAnIDAreRecognized(t *testing.T) {
+	at := record.Column{Name: "at", Type: record.Of(record.TimestampTZ), Meaning: record.Meaning{LocalZone: time.UTC}}
+	native := definition{Mappings: json.RawMessage(`{"_meta":{"seikan_types":"native","seikan_columns":[["at","timestamp_tz"]]}}`)}
+	fromTemplate := definition{Mappings: json.RawMessage(`{}`)}
+	if !hasSeveralForms(at, []definition{native, fromTemplate}) {
+		t.Error("an index from a template has local times in its IDs, and a native one has instants")
+	}
+	if hasSeveralForms(at, []definition{native, native}) || hasSeveralForms(at, []definition{fromTemplate, fromTemplate}) {
+		t.Error("equal indexes have the same IDs")
+	}
+}
+
 func TestDatesAreInstantsUnlessTheSinkWroteLocalTimes(t *testing.T) {
 	const dates, local = `"properties":{"at":{"type":"date"}}`, `,"_meta":{"seikan_columns":[["at","timestamp"]]`
 	for text, want := range map[string]bool{

@@ -232,6 +232,9 @@ func (s *sink) layoutOf(ctx context.Context, task plugin.Task, index string, b *
 		if err := s.checkKeyEncoding(ctx, task, index); err != nil {
 			return nil, err
 		}
+		if err := s.reportUnlikeIDs(ctx, task, index, b.Schema); err != nil {
+			return nil, err
+		}
 		if s.compareWith != nil {
 			s.compareWith(ctx, index)
 		}

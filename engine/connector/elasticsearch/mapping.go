@@ -31,7 +31,8 @@ type mapping struct {
 	Source        struct{ Excludes, Includes []string } `json:"_source,omitzero"`
 	Meta          meta                                  `json:"_meta"`
 
-	index string // from which it was read; "" if it is unknown or that of a template
+	index    string   // from which it was read; "" if it is unknown or that of a template
+	unstored []string // the paths of the fields that are only indexed
 }
 
 // meta is what the sink records about an index that it has mapped.

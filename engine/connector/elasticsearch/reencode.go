@@ -91,7 +91,13 @@ func (s *sender) sendToIndex(ctx context.Context, alias, index string, changes [
 	if moved == nil {
 		return nil
 	}
-	if err := s.bulk(ctx, moved); err != nil {
+	err := s.bulkWith(ctx, moved, func(i int, result actionResult) {
+		first, hasRow := originals[i].Origin.(*documents)
+		if hasRow && result.Result == updated && encoder.bound[first].mayErase(originals[i].Absent) {
+			moved[i].Also = append(moved[i].Also, &erasedByMerge)
+		}
+	})
+	if err != nil {
 		return err
 	}
 	for i, c := range originals {

@@ -107,7 +107,7 @@ func (s *sender) Send(ctx context.Context, changes []bulk.Change) error {
 			}
 		}
 	}
-	if len(done) == 0 && hidden == nil {
+	if len(done) == 0 && hidden == nil && !slices.ContainsFunc(changes, needsResult) {
 		return s.bulk(ctx, changes)
 	}
 	var rest []*bulk.Change
@@ -118,6 +118,9 @@ func (s *sender) Send(ctx context.Context, changes []bulk.Change) error {
 	}
 	results, err := s.sendAs(ctx, rest, func(c *bulk.Change) []byte { return c.Data })
 	if err != nil {
+		return err
+	}
+	if err := checkResults(ctx, results); err != nil {
 		return err
 	}
 	for _, name := range hidden {

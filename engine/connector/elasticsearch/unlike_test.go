@@ -44,6 +44,29 @@ func (s server) unlikeIndexes(t *testing.T) {
 	sh.Fails("set is_write_index", write(s, `{"id":3}`))
 }
 
+func (s server) appendsDuringRollover(t *testing.T) {
+	sh := contract.NewShell(t)
+	dates := func(format string) string {
+		return `"mappings":{"properties":{"at":{"type":"date","format":"` + format + `"}}}`
+	}
+	sh.Must(s.put("/turned-000001", `{`+dates("epoch_second")+`,"aliases":{"turned":{"is_write_index":true}}}`))
+	write := func(nextFormat string) error {
+		var hasRolled atomic.Bool
+		rolling := s.behind(t, func(_ http.ResponseWriter, r *http.Request) bool {
+			if r.URL.Path == "/_bulk" && !hasRolled.Swap(true) {
+				if _, err := s.call("POST", "/turned/_rollover", `{`+dates(nextFormat)+`}`); err != nil {
+					t.Error(err)
+				}
+			}
+			return false
+		})
+		input := sh.Input("schema { fields { at = timestamp } }", `{"at":"1970-01-02T00:00:00"}`)
+		return sh.Run("run", sh.Job("strict = true", input, server(rolling).block("index = turned")))
+	}
+	sh.Must(write("epoch_second"))
+	sh.Fails("in the format of the former one", write("epoch_millis"))
+}
+
 func (s server) unstoredFields(t *testing.T) {
 	sh := contract.NewShell(t)
 	sh.Must(s.put("/unstored", `{"mappings":{"_source":{"excludes":["secret","parts.secret","all"]},"properties":{"all":{"type":"text"},
@@ -57,4 +80,12 @@ func (s server) unstoredFields(t *testing.T) {
 	sh.Fails(refusal, merge(""))
 	sh.Fails(refusal, sh.Run("copy", sh.File(".csv", "id,name\n1,new\n"), "elasticsearch://"+string(s)+"/unstored", "--key", "id"))
 	sh.Must(cmp.Or(merge(", write_mode = replace"), s.holds("unstored", `{"id":1,"name":"new"}`)))
+
+	sparse := func(rows string) error {
+		input := sh.Input("schema { fields { id = bigint, name = string, secret = string } }", rows)
+		return sh.Run("run", sh.Job("strict = true", input, s.block("index = unstored, primary_keys = [id], write_mode = merge")))
+	}
+	sh.Must(sparse(`{"id":2,"name":"a","secret":"s"}` + "\n" + `{"id":3,"name":"a"}`))
+	sh.Must(sparse(`{"id":2,"name":"b","secret":"s"}` + "\n" + `{"id":3,"name":"a"}`))
+	sh.Fails("send these fields in every row", sparse(`{"id":2,"name":"c"}`))
 }

@@ -25,6 +25,11 @@ type storage struct {
 	indexedField
 }
 
+func (d definition) storage() (s storage) {
+	_ = json.Unmarshal(d.Mappings, &s) // as in definition.mapping
+	return s
+}
+
 // indexedField is a field of a storage.
 type indexedField struct {
 	Type       string
@@ -108,9 +113,7 @@ func (c *client) unstoredFields(ctx context.Context, name string, input *record.
 	}
 	var paths []string
 	for _, d := range indexes {
-		var s storage
-		_ = json.Unmarshal(d.Mappings, &s) // as in definition.mapping
-		queries := s.erasable(input)
+		queries := d.storage().erasable(input)
 		if len(queries) > 0 {
 			c.refresh(ctx, d.name)
 		}
