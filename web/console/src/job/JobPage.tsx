@@ -1,6 +1,6 @@
 import { SearchXIcon } from 'lucide-react'
 import { useState } from 'react'
-import { Link, Navigate, useLocation, useParams } from 'react-router'
+import { Link, useParams } from 'react-router'
 
 import type { JobDetails, Problem } from '../api/client'
 import { useLive } from '../api/live'
@@ -13,6 +13,7 @@ import { Header } from './Header'
 import { JobFacts } from './JobFacts'
 import { JobTabs } from './JobTabs'
 import { useText } from './text'
+import { ToRun } from './ToRun'
 
 /** The page of a job, with one of its runs. */
 export function Component() {
@@ -31,14 +32,13 @@ function JobPage({ id }: { id: string }) {
 }
 
 function Run({ job }: { job: JobDetails }) {
-  const { hash } = useLocation()
   const { data } = useSaved(job.saved_as)
   const saved = job.saved_as ? data : undefined
   // A requested start may have to wait for the end of this run. The page then moves on to the new one.
   const [replaced, setReplaced] = useState(false)
   const isLatest = saved?.last_job_id === job.job_id
   if (isLatest && replaced !== !!saved.start_pending) setReplaced(!replaced)
-  if (replaced && saved && !isLatest) return <Navigate to={{ pathname: `/jobs/${saved.last_job_id}`, hash }} replace />
+  if (replaced && saved?.last_job_id && !isLatest) return <ToRun id={saved.last_job_id} />
   return (
     <PageGroup value={job.group}>
       <Header job={job} saved={saved} />

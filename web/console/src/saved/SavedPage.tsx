@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { SearchXIcon } from 'lucide-react'
-import { Link, Navigate, useLocation, useParams } from 'react-router'
+import { Link, useParams } from 'react-router'
 
 import type { Problem, SavedDetails } from '../api/client'
 import { get, keyOf, useGet } from '../api/queries'
@@ -9,6 +9,7 @@ import { PageGroup } from '../components/group'
 import { Bones } from '../job/Bones'
 import { Header } from '../job/Header'
 import { JobTabs } from '../job/JobTabs'
+import { ToRun } from '../job/ToRun'
 import { Page } from '../shell/Page'
 import { MissedPeriods } from './MissedPeriods'
 import { useText } from './text'
@@ -26,7 +27,6 @@ export function Component() {
 
 function SavedJob({ name }: { name: string }) {
   const t = useText()
-  const { search, hash } = useLocation()
   const init = { params: { path: { name } } }
   // An earlier answer could name the run before the one that has just been started.
   const saved = useQuery<SavedDetails, Problem>({
@@ -48,7 +48,7 @@ function SavedJob({ name }: { name: string }) {
       </Empty>
     )
   }
-  if (latest && (job?.last_status || old.data)) return <Navigate to={{ pathname: `/jobs/${latest}`, search, hash }} replace />
+  if (latest && (job?.last_status || old.data)) return <ToRun id={latest} keepsSearch />
   if (job && (!latest || old.error)) {
     return (
       <PageGroup value={job.group}>

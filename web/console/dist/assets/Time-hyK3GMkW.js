@@ -1,0 +1,1 @@
+import{d as e}from"./index-C7DXOdgm.js";import{t}from"./now-Ds54kP7t.js";import{bt as n}from"./base-BasIjyG7.js";var r=n();function i({ms:t,className:n}){let i=e();return r.jsx(`time`,{className:n,dateTime:new Date(t).toISOString(),title:i.exact(t),children:i.time(t)})}function a({since:n}){return e().duration(Math.max(0,t()-n))}export{i as n,a as t};

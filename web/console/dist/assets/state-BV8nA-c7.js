@@ -1,0 +1,1 @@
+import{K as e}from"./index-C7DXOdgm.js";var t=e=>`/jobs/${e}/cutover`,n=(t,n=!0,r=4e3)=>e(`/jobs/{job}/cutover`,{params:{path:{job:t}}},{enabled:n,every:r});export{n,t};

@@ -1,1 +1,0 @@
-import{K as e}from"./index-Bs54be4V.js";var t=e=>`/jobs/${e}/cutover`,n=(t,n=!0,r=4e3)=>e(`/jobs/{job}/cutover`,{params:{path:{job:t}}},{enabled:n,every:r});export{n,t};
