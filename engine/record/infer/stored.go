@@ -130,7 +130,7 @@ func (d *declarer) holding(v *value, own, stored record.Type) record.Type {
 	needed := v.narrowest(own)
 	wider := record.Wider(stored, needed)
 	exceedsNumbers := v.isNumeric() && v.numbers[v.notation()].exceeds(wider)
-	exact, isExact := v.exactBeside(stored)
+	exact, isExact := d.exactBeside(v, stored)
 	switch {
 	case d.Evolves && own.Nanos() && d.Holds != nil && !d.Holds(own), d.Evolves && exceedsNumbers:
 		return stringType
@@ -155,7 +155,7 @@ func (d *declarer) holding(v *value, own, stored record.Type) record.Type {
 }
 
 // exactBeside returns an integer or decimal type that holds both the values and those of such a type, if there is one.
-func (v *value) exactBeside(stored record.Type) (record.Type, bool) {
+func (d *declarer) exactBeside(v *value, stored record.Type) (record.Type, bool) {
 	if !v.isNumeric() || !(stored.Kind.Integer() || stored.Kind == record.Decimal) {
 		return stored, false
 	}
@@ -165,7 +165,8 @@ func (v *value) exactBeside(stored record.Type) (record.Type, bool) {
 		return stored, false
 	}
 	exact := record.Wider(stored, record.DecimalOf(digits, s.plainPlaces))
-	return exact, exact.Kind != record.String
+	becomesFloat := stored.Kind.Integer() && exact.Kind == record.Decimal && d.NumberDigits > 0 && digits > d.NumberDigits
+	return exact, exact.Kind != record.String && !becomesFloat
 }
 
 // withinNumberDigits returns a decimal that the target stores as a number in place of a wider one, if that holds the needed type.
