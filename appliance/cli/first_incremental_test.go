@@ -76,3 +76,26 @@ source { Jdbc { url = "jdbc:sqlite:in.db", table_path = `+table+options+` } }, s
 	d.says(1, "rows_repeated", append(toTable, "--incremental", "changed", "--strict")...)
 	d.expect("out.db", "SELECT count(*) FROM b", "300")
 }
+
+func TestP17AnIncrementalCopyOfADatabaseReportsTheRowsOfAFullOne(t *testing.T) {
+	d := newSecondDay(t, "")
+	d.execute("in.db", "DROP TABLE a; CREATE TABLE t (n INT); CREATE TABLE u (n INT); INSERT INTO t VALUES (1), (2); INSERT INTO u VALUES (3)")
+	d.output(0, "copy", "sqlite:in.db", "sqlite:whole.db")
+	d.execute("in.db", "ALTER TABLE t ADD COLUMN note TEXT") // the rows can no longer be compared
+	d.says(0, `(?s)rows_repeated.*in: t, u`, "copy", "sqlite:in.db", "sqlite:whole.db", "--incremental", "n", "--evolve")
+}
+
+func TestP17MergedSourcesStartOverSilentlyInAnEmptiedTarget(t *testing.T) {
+	d := newSecondDay(t, "")
+	d.execute("in.db", "CREATE TABLE b AS SELECT id + 1000 AS id, total, changed FROM a")
+	for range 2 {
+		d.execute("out.db", "DELETE FROM a")
+		for _, table := range []string{"a", "b"} {
+			d.file("j.conf", `env { job.name = `+table+` }
+source { Jdbc { url = "jdbc:sqlite:in.db", table_path = `+table+`, incremental_column = changed } }, sink { `+d.sink+" }")
+			d.says(0, "no known differences", "run", "j.conf")
+			d.output(0, "jobs", "forget", table)
+		}
+	}
+	d.expect("out.db", countsOfA, "600 600")
+}

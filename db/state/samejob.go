@@ -85,12 +85,6 @@ func RunsContaining(parts []string) RunFilter {
 	return RunFilter{hasAll, []any{detailOf(parts)}}
 }
 
-// RunsWithNote selects the runs that have a note with some text in it.
-func RunsWithNote(key notekey.Key, part string) RunFilter {
-	const hasIt = "EXISTS (SELECT 1 FROM save_mode WHERE job_id = job.id AND sink = ? AND instr(table_name, ?) > 0)"
-	return RunFilter{hasIt, []any{key.String(), part}}
-}
-
 // LastRun returns the first result of EachRun, and false if there is none.
 func (j *Jobs) LastRun(ctx context.Context, name, file string, filters ...RunFilter) (_ Job, found bool, _ error) {
 	for run, err := range j.EachRun(ctx, name, file, filters...) {
@@ -146,6 +140,21 @@ func (j *Jobs) EachRunOfAnyJob(ctx context.Context, filters ...RunFilter) iter.S
 func (j *Jobs) LastRunsBySuffix(ctx context.Context, suffix string) ([]Job, error) {
 	const last = "SELECT id FROM (SELECT id, max(submit_ms) FROM job WHERE substr(name, -length(?1)) = ?1 GROUP BY name)"
 	return list(ctx, j, scanJob, "SELECT "+jobColumns+" FROM job WHERE id IN ("+last+") ORDER BY submit_ms DESC, id DESC", suffix)
+}
+
+// NotedRun is a run with the text of one of its notes.
+type NotedRun struct {
+	Job
+	Note string
+}
+
+// LastRunsByNote returns, for each text that a key has in any job, the last of the FinishedRuns and WritingRuns with that text.
+func (j *Jobs) LastRunsByNote(ctx context.Context, key notekey.Key) ([]NotedRun, error) {
+	query := "SELECT " + jobColumns + `, note FROM job JOIN (
+		SELECT id AS noted, table_name AS note, max(submit_ms) FROM save_mode JOIN job ON job.id = job_id
+		WHERE sink = ? AND ` + FinishedRuns.where + " AND " + WritingRuns.where + " GROUP BY table_name) ON id = noted"
+	scan := func(r *row) NotedRun { return NotedRun{Job: scanJob(r), Note: r.text()} }
+	return list(ctx, j, scan, query, append([]any{key.String()}, WritingRuns.args...)...)
 }
 
 // sameJobCondition returns the condition on the table job for the runs of a job, and its argument.

@@ -215,5 +215,8 @@ func Masks() Key { return key("masks") }
 // Inputs is a JSON object that identifies the files which a pipeline reads, see hazard.inputs.
 func Inputs(pipeline int) Key { return key("inputs %d", pipeline) }
 
+// Routes is a JSON array with digests of the source and the target of each table that keeps repeated rows, see hazard.route.
+func Routes(pipeline int) Key { return key("routes %d", pipeline) }
+
 // Appended is a JSON object that describes the rows which a table of a sink gets, see hazard.appended. Both are counted from 0.
 func Appended(pipeline, sink, table int) Key { return key("appended %d %d %d", pipeline, sink, table) }

@@ -41,6 +41,7 @@ func TestStoredKeysNeverChange(t *testing.T) {
 		{PeriodSplits(1), "note:period splits 1"},
 		{Masks(), "note:masks"},
 		{Inputs(1), "note:inputs 1"},
+		{Routes(1), "note:routes 1"},
 		{Appended(1, 2, 3), "note:appended 1 2 3"},
 		{SuspectedTables(1, 2), "note:suspected tables 1 2"},
 		{LostTarget(1, "a"), "note:lost target 1 a"},

@@ -62,8 +62,8 @@ func (p place) identify(sinks uint64) uint64 {
 	return hash.Sum64() ^ sinks
 }
 
-// dataset returns appended.Dataset.
-func (p place) dataset(ctx context.Context) string {
+// location returns appended.Location.
+func (p place) location(ctx context.Context) string {
 	writer := p.table().DataWriter
 	if writer == nil {
 		return ""
@@ -77,8 +77,8 @@ func (p place) dataset(ctx context.Context) string {
 
 // appended says what a run adds to a target. It is a stored format.
 type appended struct {
-	Target  uint64 `json:"target"`            // the same for runs with the same target and the same sinks
-	Dataset string `json:"dataset,omitempty"` // a digest of the target that is the same in all jobs, or ""
+	Target   uint64 `json:"target"`             // the same for runs with the same target and the same sinks
+	Location string `json:"location,omitempty"` // a digest of the target that is the same in all jobs, or ""
 
 	// Before and After are the sizes of the target, or unknownSize. After is valid if there is a Sketch.
 	Before  int64 `json:"before"`
@@ -92,7 +92,7 @@ type appended struct {
 
 // sharesTarget reports whether two runs have appended to the same target.
 func (a *appended) sharesTarget(other *appended) bool {
-	return a.Target == other.Target || (a.Dataset != "" && a.Dataset == other.Dataset)
+	return a.Target == other.Target || (a.Location != "" && a.Location == other.Location)
 }
 
 // load returns nil if a run has not watched the table.

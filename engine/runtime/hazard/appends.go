@@ -19,16 +19,6 @@ const saveModeKey = "data_save_mode"
 // It follows the save modes of that table, once per job, so the rows of the run itself do not count. reruns may be nil.
 func ReportAppends(ctx context.Context, p *plan.Pipeline, sink *plan.SinkNode, table int, reruns *Reruns, task plugin.Task) {
 	t := sink.Tables[table]
-	if reruns != nil && reruns.restarted[sinkTable{sink, table}] && task.Differences != nil {
-		task.Report(report.Difference{
-			Code:   report.RowsRepeated,
-			Table:  t.Table,
-			Cause:  "the job has started over and the target was not emptied, so the rows that earlier runs have delivered may be there twice",
-			Remedy: "in that case, remove the repeated rows from the target",
-			Strict: report.PassesStrict,
-		})
-		return
-	}
 	if readsAgain(p) && t.OnAppend != nil && t.CountedSink != nil && !replaces(ctx, t) { // the sink has a key that it does not use, which says more
 		if found, err := countedAppending(ctx, t, task); err == nil && found.HasRows {
 			t.OnAppend(ctx, task)
@@ -97,7 +87,7 @@ func (h *Reruns) report(ctx context.Context, at place, task plugin.Task) error {
 	own := appended{InFiles: found.CountsFiles}
 	if watches {
 		own.Target = at.identify(h.sinks)
-		own.Dataset = at.dataset(ctx)
+		own.Location = at.location(ctx)
 	}
 	if isEmpty := isReplaced || (err == nil && !found.HasRows); !isEmpty {
 		if !watches {
@@ -211,7 +201,11 @@ func (r *rerun) difference(at place, found plugin.Appending, isCertain bool) rep
 	if asksToAppend && mayBeNew {
 		d.Origin = report.Chosen
 	}
-	return d.Advise("%s", r.remedy(at, found, mayBeNew && !asksToAppend)).Counted("job %s of %s", shown(r.Job), shownTime(r.Finished))
+	d = d.Advise("%s", r.remedy(at, found, mayBeNew && !asksToAppend))
+	if r.Finished.IsZero() { // only the target knows the run
+		return d.Counted("job %s", shown(r.Job))
+	}
+	return d.Counted("job %s of %s", shown(r.Job), shownTime(r.Finished))
 }
 
 // remedy is for a difference. mayDeclareNew indicates that the rows may be new, and that the job does not say so yet.

@@ -1,13 +1,21 @@
 package hazard
 
 import (
+	"cmp"
 	"context"
-	"fmt"
+	"encoding/json"
+	"log/slog"
+	"maps"
 	"slices"
+	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/notekey"
+	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/feed"
 )
 
 // An incremental job without a position reads all rows. It may have been a full copy before, or have had another name.
@@ -40,35 +48,116 @@ func (h *Reruns) addFormerJobs(ctx context.Context, run state.Job, file *job.Fil
 		if err != nil {
 			return err
 		}
-		h.add(matched.rerun(before, now))
+		h.runs = withRun(h.runs, matched.rerun(before, now))
 	}
 	return nil
 }
 
-// addOtherWriters adds the runs of any job that have sketched the rows of the same targets.
-func (h *Reruns) addOtherWriters(ctx context.Context, pipeline *plan.Pipeline) error {
-	for _, at := range watchablePlaces(pipeline) {
-		dataset := at.dataset(ctx)
-		if dataset == "" {
-			continue
-		}
-		hasSketch := state.RunsWithNote(at.key(), fmt.Sprintf(`"dataset":%q`, dataset))
-		runs, err := firstCompared(h.guard.Jobs.EachRunOfAnyJob(ctx, state.FinishedRuns, state.WritingRuns, hasSketch))
-		if err != nil {
-			return err
-		}
-		for _, run := range runs {
-			h.add(rerunOf(run))
-		}
-	}
-	return nil
+// route identifies a table of a source and one of its targets in all jobs, by digests. It is a stored format.
+type route struct {
+	Source string `json:"source"`
+	Target string `json:"target"`
 }
 
-// add puts a run in its place in h.runs, unless it is there.
-func (h *Reruns) add(run rerun) {
-	if slices.ContainsFunc(h.runs, func(known rerun) bool { return known.Job == run.Job }) {
+// routesOf returns the routes to the tables that keep repeated rows. One job may have the relative path of a local file and another
+// the absolute one, which the locations of change.Route tell apart.
+func (g *Guard) routesOf(ctx context.Context, pipeline *plan.Pipeline) map[plan.Target]route {
+	routes := map[plan.Target]route{}
+	isNodeBound := pipeline.Source.Source.Traits().NodeBound.Reason != ""
+	for _, table := range g.Plan.VersionOf(pipeline).Tables {
+		for i, at := range pipeline.Targets(table.Name) {
+			if !keepsRepeats(pipeline.Sinks[at.Sink], at.Table) {
+				continue
+			}
+			planned := table.Routes[i]
+			r := route{Source: planned.SourceLocation, Target: cmp.Or(place{pipeline, at}.location(ctx), planned.TargetLocation)}
+			if isNodeBound && r.Source != "" {
+				name, _ := pipeline.Source.NameOf(table.Name)
+				r.Source = change.Digest(name)
+			}
+			if r.Target != "" {
+				routes[at] = r
+			}
+		}
+	}
+	return routes
+}
+
+// NoteRoutes stores the sources and targets of a pipeline for the first runs of other jobs. It follows the save modes, because a
+// local target has another identity before it exists. It does nothing if h is nil, and only logs an error.
+func (h *Reruns) NoteRoutes(ctx context.Context, pipeline *plan.Pipeline, log *slog.Logger) {
+	if h == nil {
 		return
 	}
-	h.runs = append(h.runs, run)
-	slices.SortStableFunc(h.runs, func(a, b rerun) int { return b.submitted.Compare(a.submitted) })
+	g := h.guard
+	routes := slices.SortedFunc(maps.Values(g.routesOf(ctx, pipeline)), func(a, b route) int {
+		return cmp.Or(cmp.Compare(a.Target, b.Target), cmp.Compare(a.Source, b.Source))
+	})
+	if routes == nil {
+		return
+	}
+	text, _ := json.Marshal(routes) // only strings
+	logUnknown(ctx, log, g.Jobs.Notes(g.JobID).Set(ctx, notekey.Routes(pipeline.ID), string(text)))
+}
+
+// findOtherWriters sets h.writers and h.emptied.
+func (h *Reruns) findOtherWriters(ctx context.Context, task plugin.Task, pipeline *plan.Pipeline) error {
+	g := h.guard
+	h.writers = g.recordedWriters(ctx, pipeline)
+	noted, err := g.Jobs.LastRunsByNote(ctx, notekey.Routes(pipeline.ID))
+	if err != nil {
+		return err
+	}
+	own := g.routesOf(ctx, pipeline)
+	tables := map[string][]plan.Target{} // by route.Target
+	for at, r := range own {
+		tables[r.Target] = append(tables[r.Target], at)
+	}
+	readsFiles := pipeline.Source.VersionedSource != nil // a folder may have only new files
+	for _, run := range noted {
+		var routes []route
+		if err := json.Unmarshal([]byte(run.Note), &routes); err != nil {
+			return err
+		}
+		for _, earlier := range routes {
+			for _, at := range tables[earlier.Target] {
+				found := rerunOf(run.Job)
+				found.SameSource = earlier.Source != "" && earlier == own[at] && !readsFiles
+				h.writers[at] = withRun(h.writers[at], found)
+			}
+		}
+	}
+	if len(h.runs)+len(h.writers) > 0 {
+		h.emptied, err = g.emptiedSince(ctx, task, time.Time{})
+	}
+	return err
+}
+
+// recordedWriters returns the runs that the targets name as the last ones of the same source. The state may not know them.
+func (g *Guard) recordedWriters(ctx context.Context, p *plan.Pipeline) map[plan.Target][]rerun {
+	writers := map[plan.Target][]rerun{}
+	if g.found == nil {
+		return writers
+	}
+	for _, t := range g.found.feeds.tables {
+		if t.pipeline != p || t.estate == nil || t.Table.Rival.Source != feed.Same {
+			continue
+		}
+		run, _ := g.Jobs.Job(ctx, t.rival.JobID) // an unknown run has no times
+		run.ID = t.rival.JobID
+		found := rerunOf(run)
+		found.SameSource = true
+		writers[t.at] = append(writers[t.at], found)
+	}
+	return writers
+}
+
+// withRun adds a run to others, the newest first. If it is there, it only adds the knowledge that the source is the same.
+func withRun(runs []rerun, run rerun) []rerun {
+	if i := slices.IndexFunc(runs, func(known rerun) bool { return known.Job == run.Job }); i >= 0 {
+		runs[i].SameSource = runs[i].SameSource || run.SameSource
+		return runs
+	}
+	at, _ := slices.BinarySearchFunc(runs, run, func(a, b rerun) int { return b.submitted.Compare(a.submitted) })
+	return slices.Insert(runs, at, run)
 }

@@ -93,21 +93,6 @@ func (g *Guard) cursorTables(ctx context.Context, p *plan.Pipeline, heir *increm
 	return tables, nil
 }
 
-// restartedCursors returns the tables to which a pipeline appends all rows of a source whose earlier deliveries they still have.
-func (g *Guard) restartedCursors(p *plan.Pipeline) map[sinkTable]bool {
-	if g.found == nil {
-		return nil
-	}
-	restarted := map[sinkTable]bool{}
-	for _, t := range g.found.feeds.tables {
-		keepsDeliveries := t.estate != nil && t.Table.Rival.Source == feed.Same && t.Table.Appends && t.Table.HasRows
-		if t.pipeline == p && t.StartsOver && keepsDeliveries {
-			restarted[sinkTable{p.Sinks[t.at.Sink], t.at.Table}] = true
-		}
-	}
-	return restarted
-}
-
 // respelledTables returns the tables of a copy whose source had another address, given that its target keeps no records.
 func (g *Guard) respelledTables(
 	ctx context.Context, p *plan.Pipeline, version change.Version, found *records.Pipeline, heir *incremental.Heir,

@@ -52,15 +52,13 @@ type Reruns struct {
 	emptied map[string]time.Time // see emptiedSince
 	// restoresUnknown indicates that the run itself may have had a past, see notekey.UnknownRestore.
 	restoresUnknown bool
-	restarted       map[sinkTable]bool // see restartedCursors
+
+	writers map[plan.Target][]rerun // further runs for single tables, see firstrun.go
 }
 
 // Reruns returns nil unless a pipeline appends rows that another run may append too. An incremental job without a position counts as
 // a full copy. It notes the files of the pipeline for the next run. A job does not fail for its report, so an error is only logged.
 func (g *Guard) Reruns(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, log *slog.Logger) *Reruns {
-	if restarted := g.restartedCursors(pipeline); len(restarted) > 0 {
-		return &Reruns{guard: g, restarted: restarted}
-	}
 	if !mayReadAll(p.Env, pipeline) || p.HandedOver || pipeline.Source.Source.Traits().Continues {
 		return nil
 	}
@@ -116,10 +114,11 @@ func (h *Reruns) find(ctx context.Context, pipeline *plan.Pipeline, task plugin.
 	} else {
 		err = h.findForJob(ctx, run, file, pipeline)
 	}
-	if err == nil && isFirstRun && h.watches {
-		err = h.addOtherWriters(ctx, pipeline)
-	}
-	if mayPredateEmptying := isFirstRun || !copiesOneTable; err == nil && mayPredateEmptying && len(h.runs) > 0 {
+	switch {
+	case err != nil:
+	case isFirstRun:
+		err = h.findOtherWriters(ctx, task, pipeline)
+	case !copiesOneTable && len(h.runs) > 0:
 		h.emptied, err = g.emptiedSince(ctx, task, h.runs[len(h.runs)-1].submitted)
 	}
 	return err
@@ -149,10 +148,11 @@ func (h *Reruns) findForJob(ctx context.Context, run state.Job, file *job.File, 
 	if err != nil {
 		return err
 	}
-	if h.watches = !g.Intent.Copy && !hasPeriod(parameters) && g.Plan.Has(release.Origins); h.watches {
+	isFirstRun := pipeline.Source.Source.Traits().OnlyNew
+	if h.watches = (!g.Intent.Copy || isFirstRun) && !hasPeriod(parameters) && g.Plan.Has(release.Origins); h.watches {
 		h.sinks = hashOfPlugins(file.Sink)
 	}
-	if pipeline.Source.Source.Traits().OnlyNew && !g.Intent.Copy {
+	if isFirstRun && !g.Intent.Copy {
 		return h.addFormerJobs(ctx, run, file, pipeline.ID, now)
 	}
 	name, path, err := g.Jobs.Identity(ctx, run)
@@ -213,11 +213,15 @@ func (h *Reruns) addSameSource(ctx context.Context, earlier *matchedRun, paramet
 
 // since returns the runs since a target was last empty.
 func (h *Reruns) since(at place) []rerun {
+	runs := slices.Clone(h.runs)
+	for _, run := range h.writers[at.at] {
+		runs = withRun(runs, run)
+	}
 	t := at.table()
 	if t.TableNamer == nil || t.Destination == nil { // otherwise the ID is the same in all jobs
-		return h.runs
+		return runs
 	}
-	return slices.DeleteFunc(slices.Clone(h.runs), func(run rerun) bool { return run.submitted.Before(h.emptied[t.Destination.ID]) })
+	return slices.DeleteFunc(runs, func(run rerun) bool { return run.submitted.Before(h.emptied[t.Destination.ID]) })
 }
 
 // searchedRuns is the number of recent runs in which emptiedSince looks.

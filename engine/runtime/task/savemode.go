@@ -28,9 +28,11 @@ func SaveModes(ctx context.Context, guard *hazard.Guard, p *plan.Plan, identity 
 	}
 	fresh := reporting.NewFreshTables()
 	for _, pipeline := range p.Pipelines {
-		if err := saveModesOf(ctx, jobs, p, pipeline, identity, allowed, fresh, guard.Reruns(ctx, p, pipeline, identity.Log)); err != nil {
+		reruns := guard.Reruns(ctx, p, pipeline, identity.Log)
+		if err := saveModesOf(ctx, jobs, p, pipeline, identity, allowed, fresh, reruns); err != nil {
 			return err
 		}
+		reruns.NoteRoutes(ctx, pipeline, identity.Log)
 	}
 	identity.Notes = jobs.Notes(identity.JobID)
 	if err := reporting.ProbeTargets(ctx, p, identity, fresh); err != nil && ctx.Err() == nil {
