@@ -83,6 +83,13 @@ func TestP17AnIncrementalCopyOfADatabaseReportsTheRowsOfAFullOne(t *testing.T) {
 	d.output(0, "copy", "sqlite:in.db", "sqlite:whole.db")
 	d.execute("in.db", "ALTER TABLE t ADD COLUMN note TEXT") // the rows can no longer be compared
 	d.says(0, `(?s)rows_repeated.*in: t, u`, "copy", "sqlite:in.db", "sqlite:whole.db", "--incremental", "n", "--evolve")
+
+	d.execute("shard.db", "CREATE TABLE t (n INT, note TEXT); CREATE TABLE u (n INT); INSERT INTO t (n) VALUES (7); INSERT INTO u VALUES (8)")
+	d.says(0, "no known differences", "copy", "sqlite:shard.db", "sqlite:whole.db", "--incremental", "n")
+
+	d.execute("shard.db", "INSERT INTO u VALUES (9), (10), (11)")
+	d.output(0, "copy", "sqlite:shard.db", "sqlite:other.db")
+	d.says(0, "rows_repeated", "copy", "sqlite:shard.db/u", "sqlite:other.db/u", "--incremental", "n", "--query", "select * from u")
 }
 
 func TestP17MergedSourcesStartOverSilentlyInAnEmptiedTarget(t *testing.T) {

@@ -105,6 +105,14 @@ func (p place) load(ctx context.Context, jobs *state.Jobs, jobID string) (found 
 	return found, err
 }
 
+// loadOf is load for an earlier run.
+func (p place) loadOf(ctx context.Context, jobs *state.Jobs, run rerun) (*appended, error) {
+	if run.At != nil {
+		p.at = plan.Target{Sink: run.At.Sink, Table: run.At.Table}
+	}
+	return p.load(ctx, jobs, run.Job)
+}
+
 func (p place) store(ctx context.Context, jobs *state.Jobs, jobID string, a appended) error {
 	text, err := json.Marshal(a)
 	if err != nil {
@@ -161,7 +169,7 @@ func (h *Reruns) lookBack(ctx context.Context, at place, found plugin.Appending,
 	var records []*appended // nil for a run without a sketch
 	var last *appended
 	for _, run := range h.since(at) {
-		before, err := at.load(ctx, h.guard.Jobs, run.Job)
+		before, err := at.loadOf(ctx, h.guard.Jobs, run)
 		if err != nil {
 			return err
 		}

@@ -211,7 +211,7 @@ func (r *rerun) difference(at place, found plugin.Appending, isCertain bool) rep
 // remedy is for a difference. mayDeclareNew indicates that the rows may be new, and that the job does not say so yet.
 func (r *rerun) remedy(at place, found plugin.Appending, mayDeclareNew bool) *advice.Message {
 	if at.pipeline.Source.Source.Traits().OnlyNew {
-		return advice.Text(incremental.StartOver)
+		return advice.New("if no other job writes the target, %s; otherwise, remove the repeated rows from it", advice.Text(incremental.StartOver))
 	}
 	t := at.table()
 	hasSaveMode := at.node().Factory.Spec.Find(saveModeKey) != nil

@@ -57,13 +57,20 @@ func (h *Reruns) addFormerJobs(ctx context.Context, run state.Job, file *job.Fil
 type route struct {
 	Source string `json:"source"`
 	Target string `json:"target"`
+	At     noteAt `json:"at"`
+}
+
+// noteAt is the plan.Target under which a run has stored what it has appended to a table. It is a stored format.
+type noteAt struct {
+	Sink  int `json:"sink"`
+	Table int `json:"table"`
 }
 
 // routesOf returns the routes to the tables that keep repeated rows. One job may have the relative path of a local file and another
 // the absolute one, which the locations of change.Route tell apart.
 func (g *Guard) routesOf(ctx context.Context, pipeline *plan.Pipeline) map[plan.Target]route {
 	routes := map[plan.Target]route{}
-	isNodeBound := pipeline.Source.Source.Traits().NodeBound.Reason != ""
+	file := sourceFile(ctx, pipeline.Source)
 	for _, table := range g.Plan.VersionOf(pipeline).Tables {
 		for i, at := range pipeline.Targets(table.Name) {
 			if !keepsRepeats(pipeline.Sinks[at.Sink], at.Table) {
@@ -71,9 +78,10 @@ func (g *Guard) routesOf(ctx context.Context, pipeline *plan.Pipeline) map[plan.
 			}
 			planned := table.Routes[i]
 			r := route{Source: planned.SourceLocation, Target: cmp.Or(place{pipeline, at}.location(ctx), planned.TargetLocation)}
-			if isNodeBound && r.Source != "" {
+			r.At = noteAt{at.Sink, at.Table}
+			if file != "" && r.Source != "" {
 				name, _ := pipeline.Source.NameOf(table.Name)
-				r.Source = change.Digest(name)
+				r.Source = change.Digest(file, name)
 			}
 			if r.Target != "" {
 				routes[at] = r
@@ -81,6 +89,15 @@ func (g *Guard) routesOf(ctx context.Context, pipeline *plan.Pipeline) map[plan.
 		}
 	}
 	return routes
+}
+
+// sourceFile returns the feed.Witness.File of a local database, or "".
+func sourceFile(ctx context.Context, source *plan.SourceNode) string {
+	if source.WitnessSource == nil || source.Source.Traits().NodeBound.Reason == "" {
+		return ""
+	}
+	witness, _ := source.WitnessSource.Witness(ctx) // the address then identifies the source
+	return witness.File
 }
 
 // NoteRoutes stores the sources and targets of a pipeline for the first runs of other jobs. It follows the save modes, because a
@@ -91,7 +108,7 @@ func (h *Reruns) NoteRoutes(ctx context.Context, pipeline *plan.Pipeline, log *s
 	}
 	g := h.guard
 	routes := slices.SortedFunc(maps.Values(g.routesOf(ctx, pipeline)), func(a, b route) int {
-		return cmp.Or(cmp.Compare(a.Target, b.Target), cmp.Compare(a.Source, b.Source))
+		return cmp.Or(cmp.Compare(a.At.Sink, b.At.Sink), cmp.Compare(a.At.Table, b.At.Table))
 	})
 	if routes == nil {
 		return
@@ -122,7 +139,8 @@ func (h *Reruns) findOtherWriters(ctx context.Context, task plugin.Task, pipelin
 		for _, earlier := range routes {
 			for _, at := range tables[earlier.Target] {
 				found := rerunOf(run.Job)
-				found.SameSource = earlier.Source != "" && earlier == own[at] && !readsFiles
+				found.At = &earlier.At
+				found.SameSource = earlier.Source != "" && earlier.Source == own[at].Source && !readsFiles
 				h.writers[at] = withRun(h.writers[at], found)
 			}
 		}
@@ -152,10 +170,11 @@ func (g *Guard) recordedWriters(ctx context.Context, p *plan.Pipeline) map[plan.
 	return writers
 }
 
-// withRun adds a run to others, the newest first. If it is there, it only adds the knowledge that the source is the same.
+// withRun adds a run to others, the newest first. If it is there, it only completes what is known.
 func withRun(runs []rerun, run rerun) []rerun {
 	if i := slices.IndexFunc(runs, func(known rerun) bool { return known.Job == run.Job }); i >= 0 {
 		runs[i].SameSource = runs[i].SameSource || run.SameSource
+		runs[i].At = cmp.Or(runs[i].At, run.At)
 		return runs
 	}
 	at, _ := slices.BinarySearchFunc(runs, run, func(a, b rerun) int { return b.submitted.Compare(a.submitted) })

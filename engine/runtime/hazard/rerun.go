@@ -32,6 +32,8 @@ type rerun struct {
 	OtherQuery   bool `json:"other_query,omitempty"`   // a copy may select other rows of its source
 	MayBeGone    bool `json:"may_be_gone,omitempty"`   // the target is not known to have kept the rows
 
+	At *noteAt `json:"at,omitempty"` // nil if the table has the same place in both runs
+
 	submitted    time.Time
 	sameFiles    bool // a file is read again as it was, and in the same way
 	hasShrunk    bool // the target is known to have lost rows
@@ -48,7 +50,7 @@ type Reruns struct {
 	guard   *Guard
 	runs    []rerun              // the newest first
 	watches bool                 // the writers compare their rows with those of the runs
-	sinks   uint64               // a hash of the sinks of a job file; 0 for a copy, whose name has its target
+	sinks   uint64               // a hash of the sinks; 0 for a copy of one table, whose name has its target
 	emptied map[string]time.Time // see emptiedSince
 	// restoresUnknown indicates that the run itself may have had a past, see notekey.UnknownRestore.
 	restoresUnknown bool
@@ -148,11 +150,10 @@ func (h *Reruns) findForJob(ctx context.Context, run state.Job, file *job.File, 
 	if err != nil {
 		return err
 	}
-	isFirstRun := pipeline.Source.Source.Traits().OnlyNew
-	if h.watches = (!g.Intent.Copy || isFirstRun) && !hasPeriod(parameters) && g.Plan.Has(release.Origins); h.watches {
+	if h.watches = !hasPeriod(parameters) && g.Plan.Has(release.Origins); h.watches {
 		h.sinks = hashOfPlugins(file.Sink)
 	}
-	if isFirstRun && !g.Intent.Copy {
+	if isFirstRun := pipeline.Source.Source.Traits().OnlyNew; isFirstRun && !g.Intent.Copy {
 		return h.addFormerJobs(ctx, run, file, pipeline.ID, now)
 	}
 	name, path, err := g.Jobs.Identity(ctx, run)

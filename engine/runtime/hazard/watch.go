@@ -45,7 +45,7 @@ func loadWatchedAt(ctx context.Context, jobs *state.Jobs, jobID string, at place
 	}
 	w := &watched{place: at, appended: *own, sketches: make([]*checkpoint.Sketch, len(own.Earlier))}
 	for i, run := range own.Earlier {
-		before, err := at.load(ctx, jobs, run.Job)
+		before, err := at.loadOf(ctx, jobs, run)
 		if err != nil {
 			return nil, err
 		}
