@@ -106,3 +106,17 @@ source { Jdbc { url = "jdbc:sqlite:in.db", table_path = `+table+`, incremental_c
 	}
 	d.expect("out.db", countsOfA, "600 600")
 }
+
+func TestP17AJobStartsOverSilentlyIfOnlyOtherRowsRemain(t *testing.T) {
+	d := newSecondDay(t, "")
+	d.execute("out.db", "INSERT INTO a (id) VALUES (-1)")
+	d.file("j.conf", `env { job.name = j }
+source { Jdbc { url = "jdbc:sqlite:in.db", table_path = a, incremental_column = changed } }, sink { `+d.sink+" }")
+	d.output(0, "run", "j.conf")
+	d.execute("in.db", "INSERT INTO a VALUES (301, 301, 301)")
+	d.output(0, "run", "j.conf")
+	d.execute("out.db", "DELETE FROM a WHERE id > 0")
+	d.output(0, "jobs", "forget", "j")
+	d.says(0, "no known differences", "run", "j.conf")
+	d.expect("out.db", countsOfA, "302 302")
+}

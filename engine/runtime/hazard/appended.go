@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"hash/fnv"
 	"io"
+	"slices"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/notekey"
@@ -200,5 +201,14 @@ func (h *Reruns) lookBack(ctx context.Context, at place, found plugin.Appending,
 		own.Earlier[i].hasShrunk = hasShrunk
 		own.Earlier[i].MayBeGone = hasShrunk || isUnknown
 	}
+	if isFirstRun := at.pipeline.Source.Source.Traits().OnlyNew; isFirstRun {
+		own.Earlier = own.Earlier[slices.IndexFunc(records, own.beginsLike)+1:]
+	}
 	return nil
+}
+
+// beginsLike reports whether the target is back at its size before an earlier run, as after a restore. earlier may be nil.
+func (a *appended) beginsLike(earlier *appended) bool {
+	areCounted := earlier != nil && !earlier.Carried && !a.Carried && a.Before != unknownSize
+	return areCounted && earlier.Before == a.Before
 }
