@@ -130,7 +130,7 @@ func (d *declarer) holding(v *value, own, stored record.Type) record.Type {
 	needed := v.narrowest(own)
 	wider := record.Wider(stored, needed)
 	exceedsNumbers := v.isNumeric() && v.numbers[v.notation()].exceeds(wider)
-	exact, isExact := d.exactBeside(v, stored)
+	differsOnlyInDigits := (stored.Kind.Integer() && wider.Kind.Integer()) || (stored.Kind == record.Decimal && wider.Kind == record.Decimal)
 	switch {
 	case d.Evolves && own.Nanos() && d.Holds != nil && !d.Holds(own), d.Evolves && exceedsNumbers:
 		return stringType
@@ -141,8 +141,8 @@ func (d *declarer) holding(v *value, own, stored record.Type) record.Type {
 	case stored.Kind == record.Boolean && needed.Precision == 1: // 0 and 1 fit
 	case d.Evolves:
 		stored = d.withinNumberDigits(wider, needed)
-	case d.Adjusts && isExact:
-		stored = exact
+	case d.Adjusts && differsOnlyInDigits && !exceedsNumbers:
+		stored = wider
 	case wider.Kind == record.String && !stored.Kind.Numeric():
 		d.Misfit = Unparsable
 	case wider.Kind == record.String, exceedsNumbers:
@@ -152,21 +152,6 @@ func (d *declarer) holding(v *value, own, stored record.Type) record.Type {
 	}
 	d.Unproven = true
 	return stored
-}
-
-// exactBeside returns an integer or decimal type that holds both the values and those of such a type, if there is one.
-func (d *declarer) exactBeside(v *value, stored record.Type) (record.Type, bool) {
-	if !v.isNumeric() || !(stored.Kind.Integer() || stored.Kind == record.Decimal) {
-		return stored, false
-	}
-	s := &v.numbers[v.notation()]
-	digits := max(s.plainDigits+s.plainPlaces, 1)
-	if digits > maxDigits {
-		return stored, false
-	}
-	exact := record.Wider(stored, record.DecimalOf(digits, s.plainPlaces))
-	becomesFloat := stored.Kind.Integer() && exact.Kind == record.Decimal && d.NumberDigits > 0 && digits > d.NumberDigits
-	return exact, exact.Kind != record.String && !becomesFloat
 }
 
 // withinNumberDigits returns a decimal that the target stores as a number in place of a wider one, if that holds the needed type.
