@@ -46,14 +46,11 @@ func timeOfPeriod(values map[string]string) time.Time {
 
 // beginOlderPeriod sets r.older. It must precede the first row of the attempt.
 func (r *Revision) beginOlderPeriod(ctx context.Context) error {
-	targets := r.targetsSharedByPeriods(ctx)
-	if targets == nil {
-		return nil
-	}
 	later, err := r.runOfLaterPeriod(ctx)
 	if err != nil || later == "" {
 		return err
 	}
+	targets := r.targetsSharedByPeriods(ctx)
 	r.older = olderPeriod{later: later, before: map[plan.Target]int64{}}
 	for _, shared := range targets {
 		if r.mayHaveVersions(ctx, shared) {
